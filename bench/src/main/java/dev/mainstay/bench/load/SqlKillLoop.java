@@ -30,21 +30,23 @@ import org.HdrHistogram.Histogram;
 /// failed or said less than its mode promises.
 ///
 /// With `--route leader` the writers are spread over all nodes, and only those of the node that
-/// ends may notice anything.
+/// ends may notice anything. With `--clock-minutes N` the nodes' clocks jump before each change of
+/// the leader, so that one is that much slow and one that much fast.
 public final class SqlKillLoop {
 
     private static final Map<String, String> OPTIONS =
-            Map.of(
-                    "kills", "10",
-                    "switchovers", "0",
-                    "stops", "0",
-                    "writers", "16",
-                    "psql", "1",
-                    "readers", "1",
-                    "seed", "1",
-                    "p99-millis", "3000",
-                    "route", "local",
-                    "journals", "");
+            Map.ofEntries(
+                    Map.entry("kills", "10"),
+                    Map.entry("switchovers", "0"),
+                    Map.entry("stops", "0"),
+                    Map.entry("writers", "16"),
+                    Map.entry("psql", "1"),
+                    Map.entry("readers", "1"),
+                    Map.entry("seed", "1"),
+                    Map.entry("p99-millis", "3000"),
+                    Map.entry("route", "local"),
+                    Map.entry("clock-minutes", "0"),
+                    Map.entry("journals", ""));
     private static final int NODES = 3;
     private static final Duration RECOVERY = Duration.ofSeconds(60);
 
@@ -71,7 +73,9 @@ public final class SqlKillLoop {
     }
 
     private boolean run() throws IOException, InterruptedException, SQLException {
-        try (var cluster = MainstayCluster.start(NODES, options.settings())) {
+        var clockError = Duration.ofMinutes(options.number("clock-minutes"));
+        try (var cluster = MainstayCluster.start(NODES, options.settings());
+                var clocks = new WrongClocks(cluster, clockError)) {
             try (var connection = DriverManager.getConnection(jdbc(cluster, 0, 60));
                     var statement = connection.createStatement()) {
                 // Without a key, so that a row could be there twice.
@@ -81,7 +85,7 @@ public final class SqlKillLoop {
             startWriters(cluster);
             startReaders(cluster);
             try {
-                interruptAll(cluster);
+                interruptAll(cluster, clocks);
             } finally {
                 keepJournals(cluster);
             }
@@ -160,7 +164,7 @@ public final class SqlKillLoop {
                 .formatted(hosts(cluster, first), target);
     }
 
-    private void interruptAll(MainstayCluster cluster)
+    private void interruptAll(MainstayCluster cluster, WrongClocks clocks)
             throws IOException, InterruptedException, SQLException {
         var all = new ArrayList<Interruption>();
         for (var kind : Interruption.values()) {
@@ -169,6 +173,7 @@ public final class SqlKillLoop {
         var random = new Random(options.number("seed"));
         Collections.shuffle(all, random);
         for (var kind : all) {
+            clocks.move(random);
             Thread.sleep(random.nextInt(500, 2_000));
             interrupt(cluster, kind);
         }

@@ -31,6 +31,7 @@ public final class MainstayCluster implements KvCluster {
     private final int basePort;
     private final int nodes;
     private final Map<Integer, NodeProcess> running = new TreeMap<>();
+    private final Map<Integer, Map<String, String>> environments = new TreeMap<>();
     private final Thread onExit = new Thread(this::cleanUp, "mainstay-clean-up");
 
     private MainstayCluster(Path program, Path home, int basePort, int nodes) {
@@ -135,8 +136,15 @@ public final class MainstayCluster implements KvCluster {
 
     @Override
     public void restart(int node) throws IOException {
-        command("restart", Integer.toString(node)).orThrow();
+        var environment = environments.getOrDefault(node, Map.of());
+        command(environment, "restart", Integer.toString(node)).orThrow();
         learnProcess(node);
+    }
+
+    /// Starts a node anew, now and from now on with these variables in its environment.
+    public void restartWith(int node, Map<String, String> environment) throws IOException {
+        environments.put(node, Map.copyOf(environment));
+        restart(node);
     }
 
     /// Starts a killed node again; what the command said, whether or not the node came up.
@@ -256,10 +264,15 @@ public final class MainstayCluster implements KvCluster {
     }
 
     private Answer command(String verb, String... arguments) throws IOException {
+        return command(Map.of(), verb, arguments);
+    }
+
+    private Answer command(Map<String, String> environment, String verb, String... arguments)
+            throws IOException {
         var line = new ArrayList<>(List.of(program.toString(), "cluster", verb));
         line.addAll(Arrays.asList(arguments));
         line.addAll(List.of("--dir", home.toString()));
-        return new Answer(line, Command.run(line, COMMAND));
+        return new Answer(line, Command.run(line, environment, "", COMMAND));
     }
 
     private record Answer(List<String> line, Command.Ran ran) {

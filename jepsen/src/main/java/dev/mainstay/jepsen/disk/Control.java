@@ -9,11 +9,17 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /// The file through which one node's shim is told what to do, and tells what it did. Any thread.
 ///
 /// It outlives the node's process: whatever is set holds for the next one too.
 final class Control {
+
+    /// Of the environment: it names the file.
+    static final String VARIABLE = "MAINSTAY_SHIM_CONTROL";
 
     private static final VarHandle LONG =
             MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -62,8 +68,23 @@ final class Control {
         }
     }
 
+    /// One for each node.
+    static List<Control> createAll(Path folder, int nodes) throws IOException {
+        Files.createDirectories(folder);
+        var controls = new ArrayList<Control>();
+        for (var node = 0; node < nodes; node++) {
+            controls.add(create(folder.resolve("control" + node).toAbsolutePath()));
+        }
+        return List.copyOf(controls);
+    }
+
     Path file() {
         return file;
+    }
+
+    /// Puts the shim into a process, and has it listen to this file.
+    Map<String, String> environment(Path library) {
+        return Map.of("LD_PRELOAD", library.toString(), VARIABLE, file.toString());
     }
 
     long get(Slot slot) {

@@ -8,9 +8,7 @@ import dev.mainstay.jepsen.nemesis.Clocks;
 import dev.mainstay.jepsen.nemesis.Disks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +21,6 @@ import java.util.function.IntFunction;
 /// Put [#environment] into each process of a node, asked anew for each start; then [#disks] and
 /// [#clocks] rule it while it runs.
 public final class Emulation {
-
-    static final String CONTROL = "MAINSTAY_SHIM_CONTROL";
 
     private final Path library;
     private final IntFunction<Path> directories;
@@ -71,7 +67,7 @@ public final class Emulation {
     /// @param of where each node's data is; asked when the node is started or loses power
     public static Emulation in(Path folder, int nodes, IntFunction<Path> of, Names names)
             throws IOException {
-        var controls = controls(folder, nodes);
+        var controls = Control.createAll(folder, nodes);
         var platters = new Platters(folder.toAbsolutePath(), of, names, controls);
         return new Emulation(Shim.library(), of, controls, platters);
     }
@@ -110,21 +106,12 @@ public final class Emulation {
         try {
             var folder = Directories.temporary("disks");
             arena.leftOvers().note(LeftOvers.Kind.DIRECTORY, folder.toString());
-            var controls = controls(folder, arena.size());
+            var controls = Control.createAll(folder, arena.size());
             var power = powers.over(folder, arena, controls);
             return new Emulation(Shim.library(), arena::directory, controls, power);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static List<Control> controls(Path folder, int nodes) throws IOException {
-        Files.createDirectories(folder);
-        var controls = new ArrayList<Control>();
-        for (var node = 0; node < nodes; node++) {
-            controls.add(Control.create(folder.resolve("control" + node).toAbsolutePath()));
-        }
-        return List.copyOf(controls);
     }
 
     public Disks disks() {
@@ -140,8 +127,7 @@ public final class Emulation {
     public Map<String, String> environment(int node) {
         try {
             var environment = new HashMap<>(power.beforeStart(node));
-            environment.put("LD_PRELOAD", library.toString());
-            environment.put(CONTROL, controls.get(node).file().toString());
+            environment.putAll(controls.get(node).environment(library));
             environment.put("MAINSTAY_SHIM_DIR", directories.apply(node).toRealPath().toString());
             return environment;
         } catch (IOException e) {

@@ -2,21 +2,36 @@ package dev.mainstay.jepsen.disk;
 
 import dev.mainstay.jepsen.disk.Control.Slot;
 import dev.mainstay.jepsen.nemesis.Clocks;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// Wall clocks moved by the shim. Any thread; changes of one node's clock come from one at a time.
 ///
 /// Not moved: what the kernel tells, such as the times of files, and waits for a moment of the wall
 /// clock that have begun.
-final class NodeClocks implements Clocks {
+public final class NodeClocks implements Clocks {
 
     private final List<Control> controls;
 
     NodeClocks(List<Control> controls) {
         this.controls = controls;
+    }
+
+    /// For nodes whose disks are left alone.
+    ///
+    /// @param folder for the files through which the clocks are set
+    public static NodeClocks in(Path folder, int nodes) throws IOException {
+        return new NodeClocks(Control.createAll(folder, nodes));
+    }
+
+    /// A process that is started with this has the node's clock.
+    public Map<String, String> environment(int node) throws IOException {
+        return controls.get(node).environment(Shim.library());
     }
 
     @Override

@@ -78,7 +78,7 @@ final class NodeDisks implements Disks {
 
     // By what was put into their environment: nobody else has that file's name there.
     private static List<NodeProcess> processesWith(Path control) {
-        var mark = Emulation.CONTROL + "=" + control + "\0";
+        var mark = Control.VARIABLE + "=" + control + "\0";
         return ProcessHandle.allProcesses()
                 .map(ProcessHandle::pid)
                 .filter(pid -> environment(pid).contains(mark))
