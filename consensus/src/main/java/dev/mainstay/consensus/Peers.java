@@ -26,10 +26,19 @@ public interface Peers {
     /// @return empty when `leader` did not answer, or cannot prove that it leads
     Optional<Boolean> takesPart(Member leader, MemberId who);
 
-    /// Whether `member` says that its disk is nearly full; false when it does not answer. Blocking,
-    /// no longer than the request timeout.
-    default boolean isDiskFull(Member member) {
-        return false;
+    /// How fit a member is to lead.
+    ///
+    /// @param applied the index up to which it has applied the log. Nobody could write before it
+    ///   has applied the rest
+    record Fitness(boolean isDiskFull, long applied) {
+
+        /// Of a member that does not answer.
+        public static final Fitness UNKNOWN = new Fitness(false, -1);
+    }
+
+    /// What `member` says of itself. Blocking, no longer than the request timeout.
+    default Fitness fitness(Member member) {
+        return Fitness.UNKNOWN;
     }
 
     /// Fetches the newest checkpoint of `leader` into the directory `into`, which may hold files of

@@ -134,7 +134,7 @@ public final class SqlKillLoop {
     }
 
     private void start(String name, Runnable work) {
-        threads.add(Thread.ofPlatform().name(name).start(work));
+        threads.add(Thread.ofPlatform().daemon().name(name).start(work));
     }
 
     private boolean isRouted() {
@@ -159,7 +159,7 @@ public final class SqlKillLoop {
 
     private String libpq(MainstayCluster cluster, int first) {
         var target =
-                isRouted() ? "options=-c%20ha.route=leader" : "target_session_attrs=read-write";
+                isRouted() ? "options=-c%20ha.route%3Dleader" : "target_session_attrs=read-write";
         return "postgresql://postgres@%s/postgres?%s&connect_timeout=2"
                 .formatted(hosts(cluster, first), target);
     }
@@ -181,6 +181,9 @@ public final class SqlKillLoop {
 
     private void interrupt(MainstayCluster cluster, Interruption kind)
             throws IOException, SQLException {
+        if (kind != Interruption.KILL) {
+            awaitCaughtUp(cluster);
+        }
         int leader = cluster.awaitLeader();
         if (kind.endsNode) {
             lives.change(leader);
@@ -207,6 +210,18 @@ public final class SqlKillLoop {
             cluster.restart(leader);
             cluster.awaitAllReady(RECOVERY);
             lives.change(leader);
+        }
+    }
+
+    /// As an operator does before what is planned: a strict read returns when its node has applied
+    /// everything.
+    private static void awaitCaughtUp(MainstayCluster cluster) {
+        for (int node = 0; node < NODES; node++) {
+            int port = cluster.sqlPort(node);
+            Await.until(
+                    "node %d has caught up".formatted(node),
+                    RECOVERY,
+                    () -> SqlReaders.readsStrictly(port));
         }
     }
 

@@ -75,11 +75,24 @@ final class SqlReaders {
         }
     }
 
+    private static String url(int port, Mode mode) {
+        return "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&options=-c%%20ha.read_mode=%s"
+                .formatted(port, mode.name().toLowerCase(java.util.Locale.ROOT));
+    }
+
+    /// Whether that node answers a strict read now.
+    static boolean readsStrictly(int port) {
+        try (var connection = DriverManager.getConnection(url(port, Mode.STRICT));
+                var statement = connection.createStatement()) {
+            return statement.execute("select n from tick");
+        } catch (SQLException e) {
+            return false;
+        }
+    }
+
     /// Reads on one node only.
     void read(int node, int port, Mode mode) {
-        var url =
-                "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&options=-c%%20ha.read_mode=%s"
-                        .formatted(port, mode.name().toLowerCase(java.util.Locale.ROOT));
+        var url = url(port, mode);
         long seen = 0;
         while (!stop.get()) {
             int life = lives.of(node);

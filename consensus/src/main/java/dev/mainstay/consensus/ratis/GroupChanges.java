@@ -5,10 +5,13 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Peers.Fitness;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -19,6 +22,9 @@ final class GroupChanges {
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(20);
+
+    /// No preparation for a transfer.
+    static final Supplier<Runnable> AT_ONCE = () -> () -> {};
 
     /// What Ratis says when it had begun to hand over; it also refuses to begin.
     static final String OFFER_FAILED = "Failed to transfer leadership";
@@ -36,7 +42,7 @@ final class GroupChanges {
     }
 
     private final Followers followers;
-    private final Predicate<Member> isDiskFull;
+    private final Function<Member, Fitness> fitness;
 
     private final Duration electionTimeout;
 
@@ -47,15 +53,21 @@ final class GroupChanges {
     /// Held while it is offered.
     private final Object offering = new Object();
 
-    /// @param isDiskFull what another member says of itself; may block for a moment
-    GroupChanges(Followers followers, Duration electionTimeout, Predicate<Member> isDiskFull) {
+    /// @param fitness what another member says of itself; may block for a moment
+    GroupChanges(Followers followers, Duration electionTimeout, Function<Member, Fitness> fitness) {
         this.followers = followers;
-        this.isDiskFull = isDiskFull;
+        this.fitness = fitness;
         this.electionTimeout = electionTimeout;
         this.offered = electionTimeout.multipliedBy(2);
     }
 
-    void transfer(RatisServer server, @Nullable MemberId target, Duration timeout)
+    /// @param preparation see [RatisLog#beforeTransfer]. It holds writers back, so it runs only
+    ///   when the others have been asked and there is an heir
+    void transfer(
+            RatisServer server,
+            @Nullable MemberId target,
+            Duration timeout,
+            Supplier<Runnable> preparation)
             throws LogOperationException, InterruptedException {
         requireLeader(server);
         var to = target == null ? furthest(server, timeout) : RaftNames.peerId(target);
@@ -71,7 +83,12 @@ final class GroupChanges {
         if (MemberLists.isAnyPreferred(server.voters())) {
             makeEqual(server, timeout);
         }
-        offer(server, to, shorter(offered, timeout));
+        var resumption = preparation.get();
+        try {
+            offer(server, to, shorter(offered, timeout));
+        } finally {
+            resumption.run();
+        }
     }
 
     /// Because the own disk is nearly full. A member whose disk is as full is no better leader, and
@@ -79,10 +96,10 @@ final class GroupChanges {
     void handOverForSpace(RatisServer server, Duration timeout)
             throws LogOperationException, InterruptedException {
         requireLeader(server);
-        if (others(server).stream().allMatch(isDiskFull)) {
+        if (others(server).stream().map(fitness).allMatch(Fitness::isDiskFull)) {
             throw new LogOperationException(Kind.FAILED, "the other disks are as full");
         }
-        transfer(server, null, timeout);
+        transfer(server, null, timeout, AT_ONCE);
     }
 
     private static List<Member> others(RatisServer server) {
@@ -164,23 +181,28 @@ final class GroupChanges {
         ask(server, null, TRANSFER_TIMEOUT);
     }
 
-    /// Of those that answer, and have room on their disks.
+    /// Of those that answer, and have room on their disks. By what they have applied first: one
+    /// that has just started has the whole log long before it could take a write.
     private RaftPeerId furthest(RatisServer server, Duration timeout)
             throws LogOperationException, InterruptedException {
         var voters = others(server);
         if (voters.isEmpty()) {
             throw new LogOperationException(Kind.NO_SUCH_MEMBER, "there is no other voter");
         }
-        var roomy = voters.stream().filter(isDiskFull.negate()).toList();
-        var others =
-                (roomy.isEmpty() ? voters : roomy)
-                        .stream().map(voter -> RaftNames.peerId(voter.id())).toList();
+        var said = new HashMap<RaftPeerId, Fitness>();
+        voters.forEach(voter -> said.put(RaftNames.peerId(voter.id()), fitness.apply(voter)));
+        if (!said.values().stream().allMatch(Fitness::isDiskFull)) {
+            said.values().removeIf(Fitness::isDiskFull);
+        }
+        var others = List.copyOf(said.keySet());
         if (!awaitAnswer(others, timeout)) {
             throw new LogOperationException(Kind.FAILED, "no other voter answers");
         }
         return others.stream()
                 .max(
                         Comparator.comparing(this::isAnswering)
+                                .thenComparingLong(
+                                        id -> said.getOrDefault(id, Fitness.UNKNOWN).applied())
                                 .thenComparing(id -> followers.matchIndex(RaftNames.memberId(id))))
                 .orElseThrow();
     }
@@ -376,7 +398,7 @@ final class GroupChanges {
                 && RaftNames.peerId(remove).equals(server.peerId)
                 && (add == null || !add.id().equals(remove))) {
             // A leader that removes itself costs the group an election timeout.
-            transfer(server, null, timeout);
+            transfer(server, null, timeout, AT_ONCE);
             throw new LogOperationException(
                     Kind.NOT_LEADER,
                     "leadership was handed over so that " + remove + " can go: ask the new leader");

@@ -79,7 +79,7 @@ public final class RatisLog implements ReplicatedLog {
     private volatile boolean isClosing;
 
     /// See [#beforeTransfer]. Volatile: set once the node is there.
-    private volatile Supplier<Runnable> preparation = () -> () -> {};
+    private volatile Supplier<Runnable> preparation = GroupChanges.AT_ONCE;
 
     private RatisLog(RatisServer.Plan plan, LogListener listener, Peers peers) {
         this.plan = plan;
@@ -108,7 +108,7 @@ public final class RatisLog implements ReplicatedLog {
         this.events =
                 new MemberEvents(
                         plan, listener, proposals, rounds, checkpoints, installs, removal, host);
-        this.changes = new GroupChanges(events, timeout, peers::isDiskFull);
+        this.changes = new GroupChanges(events, timeout, peers::fitness);
         this.elections = new ElectionTimer(() -> current, timer, workers, timeout);
         this.health =
                 new HealthWatch(
@@ -286,12 +286,7 @@ public final class RatisLog implements ReplicatedLog {
     @Override
     public void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
-        var resumption = preparation.get();
-        try {
-            changes.transfer(running(), target, timeout);
-        } finally {
-            resumption.run();
-        }
+        changes.transfer(running(), target, timeout, preparation);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Peers.Fitness;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.Role;
 import java.nio.file.Path;
@@ -270,7 +271,10 @@ class MembershipTest {
             fresh.start();
             var server = Objects.requireNonNull(leader.log().current());
             var changes =
-                    new GroupChanges(new AllBut(silent.id()), Duration.ofMillis(100), _ -> false);
+                    new GroupChanges(
+                            new AllBut(silent.id()),
+                            Duration.ofMillis(100),
+                            _ -> new Fitness(false, 0));
 
             assertThatThrownBy(() -> changes.change(server, fresh.member(), null, PATIENCE))
                     .hasMessageContaining("2 of 3 members answer, and a majority of 4 is needed");
@@ -288,8 +292,8 @@ class MembershipTest {
             var leader = group.awaitLeader();
             var server = Objects.requireNonNull(leader.log().current());
             var all = new AllBut(leader.id());
-            var full = new GroupChanges(all, PATIENCE, _ -> true);
-            var roomy = new GroupChanges(all, PATIENCE, _ -> false);
+            var full = new GroupChanges(all, PATIENCE, _ -> new Fitness(true, 0));
+            var roomy = new GroupChanges(all, PATIENCE, _ -> new Fitness(false, 0));
 
             assertThatThrownBy(() -> full.handOverForSpace(server, PATIENCE))
                     .hasMessageContaining("the other disks are as full");
@@ -297,6 +301,43 @@ class MembershipTest {
             roomy.handOverForSpace(server, PATIENCE);
 
             assertThat(group.awaitLeaderOtherThan(leader)).isNotNull();
+        }
+    }
+
+    @Test
+    void theHeir_isWhoHasAppliedMost_andIsChosenBeforeWritersAreHeldBack() throws Exception {
+        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+            for (int round = 0; round < 2; round++) {
+                var leader = group.awaitLeader();
+                var server = Objects.requireNonNull(leader.log().current());
+                var others =
+                        leader.log().membership().voters().stream()
+                                .map(Member::id)
+                                .filter(id -> !id.equals(leader.id()))
+                                .toList();
+                var fit = others.get(round);
+                var steps = new ArrayList<String>();
+                var changes =
+                        new GroupChanges(
+                                new AllBut(leader.id()),
+                                PATIENCE,
+                                member -> {
+                                    steps.add("asked");
+                                    return new Fitness(false, member.id().equals(fit) ? 2 : 1);
+                                });
+
+                changes.transfer(
+                        server,
+                        null,
+                        PATIENCE,
+                        () -> {
+                            steps.add("held back");
+                            return () -> steps.add("let go");
+                        });
+
+                assertThat(group.awaitLeaderOtherThan(leader).id()).isEqualTo(fit);
+                assertThat(steps).containsExactly("asked", "asked", "held back", "let go");
+            }
         }
     }
 

@@ -10,11 +10,28 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// What a first SQL client does, over a connection of its own: a table, rows, queries, by both ways
-/// that PostgreSQL's protocol has for statements. Errors are ignored, as a follower refuses writes.
+/// that PostgreSQL's protocol has for statements. Then the leader changes under it, so that no node
+/// loads the code for that while writers wait. Errors are ignored.
 final class WarmupSql {
 
     private static final int PROTOCOL = 3 << 16;
     private static final int SECONDS_MAX = 20;
+
+    /// As a driver says it: names and values by turns.
+    private static final List<String> STARTUP =
+            List.of(
+                    "user",
+                    "postgres",
+                    "database",
+                    "postgres",
+                    "client_encoding",
+                    "UTF8",
+                    "DateStyle",
+                    "ISO",
+                    "TimeZone",
+                    "Etc/UTC",
+                    "options",
+                    "-c ha.route=leader");
 
     private static final List<String> STATEMENTS =
             List.of(
@@ -36,6 +53,19 @@ final class WarmupSql {
                     "EXPLAIN SELECT * FROM warmup WHERE id = 1",
                     "SHOW server_version");
 
+    /// What a leader's change brings about, for a session that goes on through it.
+    private static final List<String> SWITCHOVER =
+            List.of(
+                    "SHOW transaction_read_only",
+                    "CREATE TABLE warmup (n int)",
+                    "INSERT INTO warmup VALUES (1)",
+                    "SELECT ha.switchover()",
+                    "INSERT INTO warmup VALUES (2)",
+                    "SHOW ha.last_commit_lsn",
+                    "SET ha.read_mode = bounded",
+                    "SELECT n FROM warmup",
+                    "DROP TABLE warmup");
+
     private final DataInputStream in;
     private final DataOutputStream out;
 
@@ -49,20 +79,25 @@ final class WarmupSql {
             socket.setSoTimeout(SECONDS_MAX * 1_000);
             var client = new WarmupSql(socket);
             client.signOn();
-            for (var statement : STATEMENTS) {
-                client.send('Q', statement, "");
-                client.awaitReady();
-            }
+            client.say(STATEMENTS);
             for (int id = 0; id < 100; id++) {
-                client.runPrepared(Integer.toString(id));
+                client.runPrepared("SELECT * FROM warmup WHERE id = $1::int", Integer.toString(id));
             }
-            client.send('Q', "DROP TABLE warmup", "");
-            client.awaitReady();
+            client.runPrepared("INSERT INTO warmup (id, name) VALUES ($1, '')", "0");
+            client.say(List.of("DROP TABLE warmup"));
+            client.say(SWITCHOVER);
+        }
+    }
+
+    private void say(List<String> statements) throws IOException {
+        for (var statement : statements) {
+            send('Q', statement, "");
+            awaitReady();
         }
     }
 
     private void signOn() throws IOException {
-        var said = "user\0postgres\0database\0postgres\0\0".getBytes(StandardCharsets.US_ASCII);
+        var said = (String.join("\0", STARTUP) + "\0\0").getBytes(StandardCharsets.US_ASCII);
         out.writeInt(said.length + 8);
         out.writeInt(PROTOCOL);
         out.write(said);
@@ -70,8 +105,8 @@ final class WarmupSql {
     }
 
     /// Parse, Bind with one value as text, Describe, Execute, Sync.
-    private void runPrepared(String value) throws IOException {
-        send('P', "", "SELECT * FROM warmup WHERE id = $1::int", "\0\0");
+    private void runPrepared(String statement, String value) throws IOException {
+        send('P', "", statement, "\0\0");
         var bind = new ByteArrayOutputStream();
         var fields = new DataOutputStream(bind);
         fields.write(new byte[] {0, 0, 0, 0, 0, 1});

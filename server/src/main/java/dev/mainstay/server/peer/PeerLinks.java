@@ -145,8 +145,10 @@ public final class PeerLinks implements Peers, Remote {
     }
 
     @Override
-    public boolean isDiskFull(Member member) {
-        return report(member, requestTimeout).map(Report::isDiskFull).orElse(false);
+    public Fitness fitness(Member member) {
+        return report(member, requestTimeout)
+                .map(said -> new Fitness(said.isDiskFull(), said.applied()))
+                .orElse(Fitness.UNKNOWN);
     }
 
     @Override
