@@ -45,7 +45,6 @@ final class Checkpoints implements AutoCloseable {
     private final Host host;
     private final Path directory;
     private final KeptLog kept;
-    private final SyncedIndex synced;
     private final ExecutorService workers;
     private final long bytesBetween;
     private final AtomicBoolean isUnderWay = new AtomicBoolean();
@@ -63,7 +62,6 @@ final class Checkpoints implements AutoCloseable {
     Checkpoints(RatisServer.Plan plan, Host host, ExecutorService workers) {
         this.machine = plan.machine();
         this.host = host;
-        this.synced = SyncedIndex.of(plan.identity().logDirectory());
         this.directory = plan.identity().currentDirectory();
         this.kept = new KeptLog(plan.settings().keptBytes(), plan.settings().keptEntries());
         this.workers = workers;
@@ -127,20 +125,7 @@ final class Checkpoints implements AutoCloseable {
                                                 TIMEOUT.toMillis(),
                                                 1)),
                 TIMEOUT);
-        noteSynced(server.division().getRaftLog());
         purge();
-    }
-
-    /// The state is durable that far; so was the log, unless a checkpoint brought the state.
-    private void noteSynced(RaftLog log) {
-        var index = machine.durable().index();
-        try {
-            if (log.getTermIndex(index.value()) != null && log.getFlushIndex() >= index.value()) {
-                synced.write(index);
-            }
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("{} was not written", synced, e);
-        }
     }
 
     /// Lets all of the log go that the durable state covers and nobody wants to be kept.

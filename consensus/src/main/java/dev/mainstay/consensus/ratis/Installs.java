@@ -49,6 +49,7 @@ final class Installs implements AutoCloseable {
     }
 
     private final Path incoming;
+    private final AdoptedIndex adopted;
     private final StateMachine machine;
     private final Peers peers;
     private final Duration pickUpTime;
@@ -81,14 +82,16 @@ final class Installs implements AutoCloseable {
         record Installing() implements Stage {}
     }
 
+    /// @param directory the member's
     Installs(
-            Path incoming,
+            Path directory,
             StateMachine machine,
             Peers peers,
             Duration pickUpTime,
             ScheduledExecutorService timer,
             Host host) {
-        this.incoming = incoming;
+        this.incoming = directory.resolve("incoming");
+        this.adopted = AdoptedIndex.in(directory);
         this.machine = machine;
         this.peers = peers;
         this.pickUpTime = pickUpTime;
@@ -336,8 +339,7 @@ final class Installs implements AutoCloseable {
                 }
                 stage = new Stage.Adopting(this);
             }
-            machine.adopt(incoming);
-            var _ = end(position);
+            takeOver(position);
             host.rebuild("its state was not that of the others, and is replaced");
         }
 
@@ -366,8 +368,7 @@ final class Installs implements AutoCloseable {
         }
 
         private void adopt(Question asked, LogPosition position) throws IOException {
-            machine.adopt(incoming);
-            var _ = end(position);
+            takeOver(position);
             LOG.info("adopted a checkpoint that covers the log up to {}", position);
             asked.answer.complete(RaftNames.termIndex(position));
             var _ =
@@ -375,6 +376,13 @@ final class Installs implements AutoCloseable {
                             () -> rebuildIfStillDue(position),
                             pickUpTime.toMillis(),
                             TimeUnit.MILLISECONDS);
+        }
+
+        private void takeOver(LogPosition position) throws IOException {
+            // First: a start must not take the log that the checkpoint overtakes for a damaged one.
+            adopted.raiseTo(position.index());
+            machine.adopt(incoming);
+            var _ = end(position);
         }
 
         private void fail(IOException why) {

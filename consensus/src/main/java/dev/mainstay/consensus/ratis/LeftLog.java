@@ -36,7 +36,8 @@ public final class LeftLog {
     /// Hands over all entries behind `state`.
     public static void read(Identity identity, LogPosition state, Reader reader)
             throws IOException, CannotStartException {
-        TornTail.check(identity.logDirectory());
+        // A state that is ahead of its log is still the best that is left.
+        TornTail.check(identity.logDirectory(), LogIndex.NONE);
         var log = new LeftLog(reader, state.index().value() + 1);
         for (var segment : SegmentFile.in(identity.currentDirectory())) {
             if (segment.isOpen() || segment.end() >= log.next) {

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A member that stopped between adopting a checkpoint and installing it has a state ahead of its
 /// log. Ratis keeps the open segment then, and refuses every later entry ("gap between start index
-/// and first entry to append"). All of such a log is covered by the state: it is dropped.
+/// and first entry to append"). All of such a log is covered by the state: it is dropped. One
+/// that ends before a state which it has made itself does not get here: [TornTail] refuses it.
 final class OvertakenLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(OvertakenLog.class);
@@ -67,8 +68,6 @@ final class OvertakenLog {
 
     /// From the end: what is left after a crash is overtaken as well.
     private static void drop(List<SegmentFile> segments, Path current) throws IOException {
-        // First: what is left of it must not pass for a damaged one.
-        SyncedIndex.of(current.resolveSibling("")).forget();
         for (var segment : segments.reversed()) {
             Files.delete(segment.file());
         }

@@ -98,7 +98,7 @@ public final class RatisLog implements ReplicatedLog {
         this.checkpoints = new Checkpoints(plan, host, workers);
         this.installs =
                 new Installs(
-                        plan.settings().directory().resolve("incoming"),
+                        plan.settings().directory(),
                         plan.machine(),
                         peers,
                         timeout,

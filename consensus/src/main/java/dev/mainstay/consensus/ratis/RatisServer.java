@@ -131,7 +131,8 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
             for (var file : KeptFile.all(plan.identity())) {
                 file.restore();
             }
-            TornTail.check(plan.identity().logDirectory());
+            var adopted = AdoptedIndex.in(plan.settings().directory());
+            TornTail.check(plan.identity().logDirectory(), adopted.syncedBy(plan.machine().durable().index()));
             var first = lastApplied(plan);
             server = build(plan, first, events, hooks);
             server.start();

@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import dev.mainstay.consensus.LogIndex;
 
 /// Looks at the open segment of a log before Ratis does, on the starting thread.
 ///
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// - all sectors of a damaged entry were written,
 /// - behind it comes more than can have waited for a sync,
-/// - or the log is known to have been longer ([SyncedIndex]).
+/// - or the log is known to have been longer ([AdoptedIndex]).
 ///
 /// An entry that holds a sector of zeros by itself cannot be told from one that was not written.
 final class TornTail {
@@ -33,27 +34,28 @@ final class TornTail {
     private TornTail() {}
 
     /// Cuts what was never synced off the open segment in `logDirectory/current`.
-    static void check(Path logDirectory) throws IOException, CannotStartException {
+    ///
+    /// @param synced how far the log is known to have been synced
+    static void check(Path logDirectory, LogIndex synced) throws IOException, CannotStartException {
         var current = logDirectory.resolve("current");
         if (!Files.isDirectory(current)) {
             return;
         }
-        long synced = SyncedIndex.of(logDirectory).read().value();
         var segments = SegmentFile.in(current);
         for (var segment : segments) {
             if (segment.isOpen()) {
-                checkOpen(segment, synced);
+                checkOpen(segment, segment.equals(segments.getLast()) ? synced : LogIndex.NONE);
             }
         }
         if (!segments.isEmpty() && !segments.getLast().isOpen()) {
             var last = segments.getLast();
-            if (last.end() < synced) {
+            if (last.end() < synced.value()) {
                 throw damaged(last.file(), Files.size(last.file()));
             }
         }
     }
 
-    private static void checkOpen(SegmentFile file, long synced)
+    private static void checkOpen(SegmentFile file, LogIndex synced)
             throws IOException, CannotStartException {
         var segment = Segment.read(file.file());
         int bad = firstBadEntry(segment);
@@ -65,7 +67,7 @@ final class TornTail {
             throw damaged(file.file(), bad);
         }
         long last = segment.last().map(LogEntryProto::getIndex).orElse(file.start() - 1);
-        if (last < synced) {
+        if (last < synced.value()) {
             throw damaged(file.file(), segment.endOfWholeEntries());
         }
         if (isCut) {

@@ -66,7 +66,7 @@ class DamagedLogTest {
     }
 
     private void check() throws Exception {
-        TornTail.check(group);
+        TornTail.check(group, LogIndex.NONE);
     }
 
     private long entries() throws IOException {
@@ -97,13 +97,10 @@ class DamagedLogTest {
     @Test
     void aLogThatIsKnownToHaveBeenLonger_keepsTheMemberDown() throws Exception {
         write(3);
-        SyncedIndex.of(group).write(new LogIndex(12));
-        check();
+        TornTail.check(group, new LogIndex(12));
         assertThat(entries()).isEqualTo(3);
 
-        SyncedIndex.of(group).write(new LogIndex(13));
-
-        assertThatThrownBy(this::check)
+        assertThatThrownBy(() -> TornTail.check(group, new LogIndex(13)))
                 .isInstanceOf(CannotStartException.class)
                 .hasMessageContaining("damaged at byte " + Segment.read(file).endOfWholeEntries());
     }
@@ -112,10 +109,23 @@ class DamagedLogTest {
     void aLostSector_inWhatIsKnownToHaveBeenSynced_keepsTheMemberDown() throws Exception {
         write(3);
         loseASectorOfTheFirstEntry();
-        SyncedIndex.of(group).write(new LogIndex(10));
 
-        assertThatThrownBy(this::check)
+        assertThatThrownBy(() -> TornTail.check(group, new LogIndex(10)))
                 .isInstanceOf(CannotStartException.class)
                 .hasMessageContaining("damaged at byte 8");
+    }
+
+    @Test
+    void aState_provesTheLog_onlyBeyondTheFirstOneSeen_andBeyondWhatWasAdopted() throws Exception {
+        var adopted = AdoptedIndex.in(group);
+        assertThat(adopted.syncedBy(new LogIndex(5))).isEqualTo(LogIndex.NONE);
+        assertThat(adopted.syncedBy(new LogIndex(5))).isEqualTo(LogIndex.NONE);
+        assertThat(adopted.syncedBy(new LogIndex(6))).isEqualTo(new LogIndex(6));
+
+        adopted.raiseTo(new LogIndex(20));
+        adopted.raiseTo(new LogIndex(10));
+
+        assertThat(adopted.syncedBy(new LogIndex(20))).isEqualTo(LogIndex.NONE);
+        assertThat(adopted.syncedBy(new LogIndex(21))).isEqualTo(new LogIndex(21));
     }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
 
 /// Traps 4, 5, 6, 7 and 17: a member that was away catches up, whatever happens meanwhile.
 class InstallTest {
@@ -78,6 +79,8 @@ class InstallTest {
         try (var group = start(LocalGroup.Options::calm)) {
             var leader = group.awaitLeader();
             var away = leaveBehind(group, leader);
+            var noted = new AtomicReference<>("");
+            afterAdopt.set(() -> noted.set(adoptedIndex(away)));
 
             away.start();
             awaitSame(away, leader);
@@ -85,10 +88,20 @@ class InstallTest {
             awaitSame(away, leader);
 
             assertThat(away.machine().installs()).isEqualTo(1);
+            // Had it died right then, its log would not have passed for a damaged one.
+            assertThat(noted).hasValue(away.machine().durable().index().value() + "\n");
             assertThat(away.heard().failure()).isEmpty();
             away.stop();
             away.start();
             awaitSame(away, leader);
+        }
+    }
+
+    private static String adoptedIndex(LocalGroup.Node node) {
+        try {
+            return Files.readString(AdoptedIndex.in(node.directory()).file());
+        } catch (IOException e) {
+            throw new AssertionError(e);
         }
     }
 
@@ -202,6 +215,7 @@ class InstallTest {
         }
     }
 
+    /// The files are those of an earlier release, which did not note what it adopted.
     @Test
     void aMemberThatDiedBetweenAdoptingAndInstalling_startsFromTheCheckpoint() throws Exception {
         try (var group = start(LocalGroup.Options::calm)) {
@@ -210,6 +224,7 @@ class InstallTest {
             var fetched = root.resolve("fetched");
             leader.checkpoint(fetched);
             new CountingMachine(away.directory().resolve("state")).adopt(fetched);
+            Files.delete(AdoptedIndex.in(away.directory()).file());
 
             away.start();
             awaitSame(away, leader);

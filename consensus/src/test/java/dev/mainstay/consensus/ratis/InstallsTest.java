@@ -81,7 +81,7 @@ class InstallsTest {
         var incoming = root.resolve("incoming");
         var installs =
                 new Installs(
-                        incoming,
+                        root,
                         new CountingMachine(root.resolve("state")),
                         new Breaking(),
                         Duration.ofSeconds(1),

@@ -8,6 +8,10 @@ import java.util.Objects;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
+import dev.mainstay.consensus.Await;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 
 /// Parts of Ratis that it promises to nobody, and whose change no other test would show.
 class RatisPartsTest {
@@ -30,6 +34,25 @@ class RatisPartsTest {
         try (var code = Objects.requireNonNull(RaftServer.class.getResourceAsStream(name))) {
             assertThat(new String(code.readAllBytes(), StandardCharsets.ISO_8859_1))
                     .contains(GroupChanges.OFFER_FAILED);
+        }
+    }
+
+    /// See [AdoptedIndex].
+    @Test
+    void aFollower_commitsNothing_thatItHasNotSynced(@TempDir Path directory) throws Exception {
+        try (var follower = new SlowFollower(directory)) {
+            var ratis = follower.asked(false);
+            var written = ratis.append(follower.entry(1, 1, 0));
+            Await.until("it is in memory", () -> follower.hasEntry(0));
+            var commit = follower.entry(1, 1, 1).toBuilder().clearEntries().setLeaderCommit(0).build();
+
+            assertThat(ratis.append(commit).get().getResult()).isEqualTo(AppendResult.SUCCESS);
+            assertThat(follower.committed()).isEqualTo(-1);
+
+            follower.diskIsReady();
+            var _ = written.get();
+            var _ = ratis.append(commit).get();
+            assertThat(follower.committed()).isZero();
         }
     }
 }

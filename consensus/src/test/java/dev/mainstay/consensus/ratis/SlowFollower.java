@@ -84,6 +84,10 @@ final class SlowFollower implements AutoCloseable {
         return running.division().getRaftLog().getTermIndex(index) != null;
     }
 
+    long committed() {
+        return running.division().getRaftLog().getLastCommittedIndex();
+    }
+
     long termAt(long index) {
         return running.division().getRaftLog().getTermIndex(index).getTerm();
     }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import dev.mainstay.consensus.LogIndex;
 
 /// Trap 13: a power loss in the middle of a write must not keep a member down, and nothing else may
 /// cut its log. On files that Ratis wrote.
@@ -70,6 +71,21 @@ class TornTailTest {
         group.close();
     }
 
+    /// As after a clean stop, which makes the state durable without a checkpoint.
+    @Test
+    void aLostSector_ofAnEntryThatTheStateHas_keepsTheMemberDown() throws Exception {
+        node.machine().flush();
+        overwrite((lastAt() / 512 + 2) * 512, new byte[512]);
+        var before = Files.readAllBytes(segment());
+
+        assertThatThrownBy(node::start)
+                .isInstanceOf(CannotStartException.class)
+                .hasMessageContaining("damaged")
+                .hasMessageContaining("replace this member");
+        assertThat(Arrays.equals(Files.readAllBytes(segment()), before)).isTrue();
+        group.close();
+    }
+
     @Test
     void anEntryThatWasWrittenAndChanged_keepsTheMemberDown() throws Exception {
         overwrite(lastAt() + 1_000, "X".getBytes(StandardCharsets.US_ASCII));
@@ -107,11 +123,11 @@ class TornTailTest {
     /// After a failed sync the system would take its bytes for synced.
     @Test
     void aGoodLog_isWrittenAgain_beforeItIsSynced() throws Exception {
-        TornTail.check(LogFixtures.current(node).resolve(".."));
+        TornTail.check(LogFixtures.current(node).resolve(".."), LogIndex.NONE);
         var longAgo = FileTime.fromMillis(1_000_000);
         Files.setLastModifiedTime(segment(), longAgo);
 
-        TornTail.check(LogFixtures.current(node).resolve(".."));
+        TornTail.check(LogFixtures.current(node).resolve(".."), LogIndex.NONE);
 
         assertThat(Files.getLastModifiedTime(segment())).isGreaterThan(longAgo);
         group.close();
@@ -121,7 +137,7 @@ class TornTailTest {
     void aGoodLog_keepsItsBytes() throws Exception {
         var before = Files.readAllBytes(segment());
 
-        TornTail.check(LogFixtures.current(node).resolve(".."));
+        TornTail.check(LogFixtures.current(node).resolve(".."), LogIndex.NONE);
 
         assertThat(Arrays.equals(Files.readAllBytes(segment()), before)).isTrue();
         group.close();
