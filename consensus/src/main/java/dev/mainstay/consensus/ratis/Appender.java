@@ -56,6 +56,9 @@ final class Appender extends LogAppenderBase {
     /// Woken by whoever needs a heartbeat.
     private volatile @Nullable Thread beating;
 
+    /// A member that is being added says that its fetches keep failing. Written by the sender.
+    private volatile boolean isJoinFailing;
+
     /// Since when a commit waits. This and the next ones: the sender's thread only.
     private long heldSinceNanos = NOT_HELD;
 
@@ -85,7 +88,7 @@ final class Appender extends LogAppenderBase {
     @Override
     public void run() throws InterruptedException {
         sender = Thread.currentThread();
-        if (!getLeaderState().isFollowerBootstrapping(getFollower())) {
+        if (!isJoining()) {
             // A leader that has heard of no majority for an election timeout steps down. Ratis
             // counts that from before its vote was on disk, when it could not ask anybody yet.
             getFollower().updateLastRpcResponseTime();
@@ -143,17 +146,33 @@ final class Appender extends LogAppenderBase {
                 isSilent = true;
                 LOG.warn("{} does not take entries: {}", getFollowerId(), e.getMessage());
             }
-            if (getLeaderState().isFollowerBootstrapping(getFollower())) {
-                // Ratis gives a silent one up when it looks at it, and on a busy group it does so
-                // only after an answer.
-                getLeaderState().onFollowerSuccessAppendEntries(getFollower());
-            }
+            nudgeJoin();
             Thread.sleep(RETRY_MILLIS_MAX);
         }
         if (hasAppendEntries()) {
             return 0;
         }
         return heldSinceNanos == NOT_HELD ? LOOK_MILLIS : HOLD_MILLIS;
+    }
+
+    /// Ratis gives a new member up when it looks at it and finds it silent for too long. On a busy
+    /// group it looks only when it is told of an answer.
+    private void nudgeJoin() {
+        if (isJoining()) {
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
+    }
+
+    private boolean isJoining() {
+        return getLeaderState().isFollowerBootstrapping(getFollower());
+    }
+
+    /// A new member that gets nowhere counts as silent: until it is given up, no other change of
+    /// members and no transfer of leadership is taken.
+    private void answered() {
+        if (!isJoinFailing) {
+            getFollower().updateLastRpcResponseTime();
+        }
     }
 
     /// Null when the log does not have what comes before them any more.
@@ -264,7 +283,7 @@ final class Appender extends LogAppenderBase {
         follower.updateLastRpcSendTime(request.getEntriesCount() == 0);
         var answer = over.ask(request, AppendEntriesReplyProto.parser());
         follower.updateLastRespondedAppendEntriesSendTime(sendTime);
-        follower.updateLastRpcResponseTime();
+        answered();
         getLeaderState().onFollowerCommitIndex(follower, answer.getFollowerCommit());
         getLeaderState().onAppendEntriesReply(this, answer);
         return answer;
@@ -309,7 +328,7 @@ final class Appender extends LogAppenderBase {
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {
         var follower = getFollower();
         boolean hasThePrevious =
-                !getLeaderState().isFollowerBootstrapping(follower)
+                !isJoining()
                         && follower.getNextIndex() == getRaftLog().getStartIndex()
                         && follower.getSnapshotIndex() + 1 == follower.getNextIndex();
         return super.shouldInstallSnapshot(hasSnapshot) && !hasThePrevious;
@@ -318,6 +337,7 @@ final class Appender extends LogAppenderBase {
     private boolean isAskedToInstall() throws IOException {
         var first = shouldNotifyToInstallSnapshot();
         if (first == null) {
+            isJoinFailing = false;
             return false;
         }
         // Ratis locks the whole member for this, and whoever steps down has that lock.
@@ -327,7 +347,11 @@ final class Appender extends LogAppenderBase {
                         LOCK_MILLIS_MAX,
                         "this member is busy");
         var answer = installs.ask(request, InstallSnapshotReplyProto.parser());
-        getFollower().updateLastRpcResponseTime();
+        isJoinFailing = answer.getResult() == GroupGuard.FETCH_FAILS && isJoining();
+        answered();
+        if (isJoinFailing) {
+            nudgeJoin();
+        }
         installAnswered(answer);
         return true;
     }

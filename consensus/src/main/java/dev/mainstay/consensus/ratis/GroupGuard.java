@@ -17,6 +17,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 
 /// Stands before Ratis where the other members of one group ask, and puts right what Ratis does
 /// wrong when it answers:
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///   install: Ratis takes it over before it looks at the term. And two who ask at once, or one who
 ///   asks while entries are applied, do not write the configuration's file at once. Nor does an
 ///   install begin while entries are on their way to the disk.
+/// - A member whose fetches of a checkpoint keep failing says so: Ratis calls that progress.
 /// - A follower takes no more than it can apply ([Backlog]): Ratis keeps it in its memory, however
 ///   much it is.
 /// - A replica, and a voter that was one, plays the part that its newest configuration gives it
@@ -37,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Any thread.
 final class GroupGuard implements PeerRequests {
+
+    /// The answer of a member whose fetches keep failing. Ratis has no word for that, and uses this
+    /// one only where it sends checkpoints itself.
+    static final InstallSnapshotResult FETCH_FAILS = InstallSnapshotResult.SNAPSHOT_EXPIRED;
 
     private static final long APPLIED_NANOS_MAX = 500_000_000;
 
@@ -201,7 +207,10 @@ final class GroupGuard implements PeerRequests {
                 // install.
                 ApplyLag.await(() -> ApplyLag.isNone(division), APPLIED_NANOS_MAX);
             }
-            return ratis.install(asked);
+            var answer = ratis.install(asked);
+            return answer.getResult() == InstallSnapshotResult.IN_PROGRESS && hooks.isFetchFailing()
+                    ? answer.toBuilder().setResult(FETCH_FAILS).build()
+                    : answer;
         }
     }
 

@@ -39,6 +39,12 @@ final class Installs implements AutoCloseable {
     /// how long what was fetched is kept for another attempt, as that member keeps it.
     private static final long DEPOSED_SECONDS = 60;
 
+    /// A fetch that breaks off once or twice may still go on where it was.
+    private static final int FAILURES_TOLERATED = 2;
+
+    /// Longer than a leader waits for a new member that gets nowhere (`staging.timeout`).
+    private static final long FAILING_NANOS = TimeUnit.SECONDS.toNanos(90);
+
     /// What an install asks of the member.
     interface Host {
 
@@ -62,6 +68,11 @@ final class Installs implements AutoCloseable {
     private Stage stage = new Stage.Idle(System.nanoTime());
 
     private boolean isClosed;
+
+    /// How many attempts in a row have failed, and when the last one did.
+    private int failures;
+
+    private long failedNanos;
 
     /// How far the bringing of a checkpoint is. One stage follows the other, and any but the last
     /// two may fall back to the first.
@@ -204,6 +215,14 @@ final class Installs implements AutoCloseable {
                 case Stage.Idle _, Stage.Fetching _ -> false;
                 case Stage.Adopting _, Stage.Adopted _, Stage.Installing _ -> true;
             };
+        }
+    }
+
+    /// Whether attempts keep failing, as they do without room on the disk. An attempt that lasts
+    /// ends this after a while.
+    boolean isFailing() {
+        synchronized (lock) {
+            return failures > FAILURES_TOLERATED && System.nanoTime() - failedNanos < FAILING_NANOS;
         }
     }
 
@@ -395,10 +414,14 @@ final class Installs implements AutoCloseable {
 
         private @Nullable Question end(@Nullable LogPosition result) {
             synchronized (lock) {
-                stage =
-                        result == null
-                                ? new Stage.Idle(System.nanoTime())
-                                : new Stage.Adopted(result);
+                if (result == null) {
+                    failures++;
+                    failedNanos = System.nanoTime();
+                    stage = new Stage.Idle(failedNanos);
+                } else {
+                    failures = 0;
+                    stage = new Stage.Adopted(result);
+                }
                 lock.notifyAll();
                 return question;
             }

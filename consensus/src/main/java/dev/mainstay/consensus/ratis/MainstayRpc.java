@@ -48,6 +48,9 @@ public final class MainstayRpc implements RpcType {
 
         /// Whether a peer waits for what is committed next.
         boolean isCommitAwaited();
+
+        /// Whether this member's attempts to fetch a checkpoint keep failing.
+        boolean isFetchFailing();
     }
 
     @Override

@@ -350,6 +350,11 @@ final class MemberEvents
     }
 
     @Override
+    public boolean isFetchFailing() {
+        return installs.isFailing();
+    }
+
+    @Override
     public void installing() {
         installs.pickedUp();
     }

@@ -8,6 +8,10 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import dev.mainstay.consensus.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 
 class AppenderTest {
 
@@ -42,5 +46,51 @@ class AppenderTest {
         assertThat(indexes(Appender.read(index -> entry(index, most / 2 - 100), 1, 9)))
                 .containsExactly(1L, 2L);
         assertThat(indexes(Appender.read(index -> entry(index, most), 1, 9))).containsExactly(1L);
+    }
+
+    /// Ratis would put another thread in its place, whose follower counts for no majority.
+    @Test
+    void aReadOfTheLogThatThrows_isTriedAgain_andTheFollowerCounts(@TempDir Path root) throws Exception {
+        try (var group = LocalGroup.started(root, 3, options -> options.smallSegments().calm())) {
+            var first = group.awaitLeader();
+            var away = group.followersOf(first).getFirst();
+            away.stop();
+            LogFixtures.commitKilobytes(first, 300);
+            restartWithOldEntriesOnDiskOnly(group);
+            var leader = group.awaitLeader();
+            var hidden = LogFixtures.closedSegments(leader);
+            for (var file : hidden) {
+                Files.move(file, root.resolve(file.getFileName()));
+            }
+            double before = readsFromDisk(leader);
+
+            away.start();
+            Await.until("it is tried again", () -> readsFromDisk(leader) > before + 3);
+            assertThat(away.machine().count()).isLessThan(300);
+            for (var file : hidden) {
+                Files.move(root.resolve(file.getFileName()), file);
+            }
+
+            group.followersOf(leader).stream().filter(node -> !node.equals(away)).forEach(LocalGroup.Node::stop);
+            leader.commit("needs the one that was away");
+        }
+    }
+
+    private static void restartWithOldEntriesOnDiskOnly(LocalGroup group) throws Exception {
+        var running = group.nodes().stream().filter(LocalGroup.Node::isUp).toList();
+        for (var node : running) {
+            Await.until("applied", () -> node.machine().count() == 300);
+        }
+        for (var node : running) {
+            node.stop();
+            node.machine().flush();
+        }
+        for (var node : running) {
+            node.start();
+        }
+    }
+
+    private static double readsFromDisk(LocalGroup.Node node) {
+        return node.log().gauges().getOrDefault("ratis.log_worker.cacheMissCount", 0.0);
     }
 }

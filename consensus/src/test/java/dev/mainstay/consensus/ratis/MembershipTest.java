@@ -24,6 +24,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import dev.mainstay.consensus.CountingMachine;
+import dev.mainstay.consensus.LogPosition;
+import java.io.IOException;
 
 /// Traps 14 and 16, and changes of who votes and who leads.
 class MembershipTest {
@@ -207,6 +210,44 @@ class MembershipTest {
                 isOver.set(true);
             }
             writing.get();
+        }
+    }
+
+    /// No checkpoint ever arrives whole.
+    private static final class Unlucky extends CountingMachine {
+
+        Unlucky(Path directory) throws IOException {
+            super(directory);
+        }
+
+        @Override
+        public LogPosition verify(Path fetched) throws IOException {
+            throw new IOException("no room");
+        }
+    }
+
+    @Test
+    void aMemberThatAnswers_butNeverGetsTheState_isGivenUp() throws Exception {
+        try (var group =
+                LocalGroup.started(
+                        root,
+                        1,
+                        options -> {
+                            options.properties.put("raft.server.staging.timeout", "1s");
+                            return options.machines(Unlucky::new);
+                        })) {
+            var leader = group.awaitLeader();
+            leader.commit("x");
+            leader.log().checkpoint();
+            var joiner = group.joiner();
+            joiner.start();
+
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(() -> leader.log().changeMembers(joiner.member(), null, PATIENCE))
+                        .hasMessageContaining("NOPROGRESS");
+            }
+
+            assertThat(voters(leader)).containsExactly(leader.id());
         }
     }
 

@@ -49,6 +49,11 @@ final class SlowFollower implements AutoCloseable {
                 public boolean isCommitAwaited() {
                     return false;
                 }
+
+                @Override
+                public boolean isFetchFailing() {
+                    return false;
+                }
             };
 
     private final StuckDisk disk = new StuckDisk();
