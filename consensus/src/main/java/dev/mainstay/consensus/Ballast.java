@@ -9,7 +9,8 @@ import java.nio.file.Path;
 /// something else has filled the disk: the member's vote, its log and a start then find room,
 /// though it takes no writes of clients any more.
 ///
-/// One thread at a time.
+/// What fills the disk may go on and take each piece that is given up. So half of them are kept
+/// until the member is about to write. Any thread.
 public final class Ballast {
 
     /// For a new segment of the log, and what a start writes.
@@ -29,10 +30,16 @@ public final class Ballast {
         this.bytes = Math.min(BYTES_MAX, reserveBytes / 8 / PIECE_BYTES * PIECE_BYTES);
     }
 
-    /// Gives up a piece if less than half of one is free.
+    /// Gives up a piece if less than half of one is free, but none of the last half of them.
     ///
     /// @return whether there was one to give
-    public boolean giveUp(long freeBytes) throws IOException {
+    public synchronized boolean giveUpSpare(long freeBytes) throws IOException {
+        long kept = bytes / PIECE_BYTES / 2 * PIECE_BYTES;
+        return Files.exists(file) && Files.size(file) > kept && giveUp(freeBytes);
+    }
+
+    /// The same down to the last piece, for what is written right afterwards.
+    public synchronized boolean giveUp(long freeBytes) throws IOException {
         if (freeBytes >= PIECE_BYTES / 2 || !Files.exists(file)) {
             return false;
         }
@@ -50,7 +57,7 @@ public final class Ballast {
     /// Takes a little more, up to the full size. Written, as a file with a hole takes no space.
     ///
     /// @param freeBytes beside which it must leave the reserve
-    public void grow(long freeBytes, long reserveBytes) throws IOException {
+    public synchronized void grow(long freeBytes, long reserveBytes) throws IOException {
         long size = Files.exists(file) ? Files.size(file) : 0;
         if (size >= bytes || freeBytes - ZEROS.length < 2 * reserveBytes) {
             return;

@@ -27,7 +27,8 @@ class BallastTest {
         assertThat(Files.size(file)).isEqualTo(2 * PIECE);
 
         assertThat(ballast.giveUp(PIECE)).isFalse();
-        assertThat(ballast.giveUp(0)).isTrue();
+        assertThat(ballast.giveUpSpare(0)).isTrue();
+        assertThat(ballast.giveUpSpare(0)).isFalse();
         assertThat(Files.size(file)).isEqualTo(PIECE);
         assertThat(ballast.giveUp(0)).isTrue();
         assertThat(ballast.giveUp(0)).isFalse();

@@ -8,6 +8,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -17,7 +18,6 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 
 /// Stands before Ratis where the other members of one group ask, and puts right what Ratis does
 /// wrong when it answers:
@@ -82,7 +82,14 @@ final class GroupGuard implements PeerRequests {
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         // Of itself a leader tells no more than the follower will have then.
         request.getCommitInfosList().forEach(info -> hooks.committed(info.getCommitIndex()));
+        if (request.getEntriesCount() > 0 || isNew(request.getLeaderTerm())) {
+            hooks.makeRoom();
+        }
         return appends.append(request);
+    }
+
+    private boolean isNew(long term) {
+        return term > division.getInfo().getCurrentTerm();
     }
 
     private CompletableFuture<AppendEntriesReplyProto> appendInOrder(
@@ -143,6 +150,7 @@ final class GroupGuard implements PeerRequests {
             }
             return dead.judge(request, ratis.vote(request));
         }
+        hooks.makeRoom();
         RequestVoteReplyProto reply;
         synchronized (voting) {
             reply = ratis.vote(request);
@@ -192,6 +200,9 @@ final class GroupGuard implements PeerRequests {
     @Override
     public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
             throws IOException {
+        if (isNew(request.getLeaderTerm())) {
+            hooks.makeRoom();
+        }
         // An install empties the queue to the disk: what waits there would never be answered, and
         // no later entry taken.
         return appends.between(() -> installAlone(request));

@@ -74,6 +74,11 @@ final class GroupGuards implements PeerRequests {
         guards.values().forEach(guard -> guard.hungUp(gone));
     }
 
+    @Override
+    public void aboutToCampaign() {
+        hooks.makeRoom();
+    }
+
     /// Its vote for itself has to be durable before it leads. So it is written while the others are
     /// asked, and not after they have answered.
     @Override

@@ -136,6 +136,18 @@ final class HealthWatch implements AutoCloseable {
         return footprint.hasRoom(free, reserveBytes);
     }
 
+    /// The vote or the log is about to be written, by the calling thread or soon after it returns.
+    /// Asks the disk only if that is nearly full.
+    void makeRoom() {
+        try {
+            if (isDiskFull() && ballast.giveUp(disk.freeBytes(directory))) {
+                LOG.warn("the disk is full: a part of {}/ballast makes room for Raft", directory);
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot make room in {}: {}", directory, e.toString());
+        }
+    }
+
     private void lookAtSpace() {
         try {
             boolean wasFull = isDiskFull();
@@ -150,8 +162,8 @@ final class HealthWatch implements AutoCloseable {
                         reserveBytes,
                         directory);
             }
-            if (ballast.giveUp(free)) {
-                LOG.warn("the disk is full: a part of {}/ballast makes room for Raft", directory);
+            if (ballast.giveUpSpare(free)) {
+                LOG.warn("the disk is full: a part of {}/ballast is given up", directory);
             } else {
                 ballast.grow(free, reserveBytes);
             }

@@ -31,6 +31,9 @@ public final class MainstayRpc implements RpcType {
     /// What the transport needs of the member it serves.
     interface Hooks {
 
+        /// A new term or entries are about to be written, though the disk may be full.
+        void makeRoom();
+
         /// Makes the vote that was just given durable.
         void voted() throws IOException;
 

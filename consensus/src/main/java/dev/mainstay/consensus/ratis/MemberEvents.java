@@ -44,6 +44,9 @@ final class MemberEvents
         /// The same once nobody starts or closes it any more; blocks for so long.
         @Nullable RatisServer awaitServer();
 
+        /// See [MainstayRpc.Hooks#makeRoom].
+        void makeRoom();
+
         /// The member cannot go on.
         void failed(String reason, @Nullable Throwable cause);
     }
@@ -140,6 +143,11 @@ final class MemberEvents
     @Override
     public void entryApplied(int bytes) {
         checkpoints.applied(bytes);
+    }
+
+    @Override
+    public void makeRoom() {
+        host.makeRoom();
     }
 
     @Override

@@ -336,8 +336,10 @@ final class RaftPort implements RaftServerRpc {
                 // It may take long, when the state is replaced.
                 case InstallSnapshotRequestProto install ->
                         OwnThread.start(() -> requests.install(install));
-                case StartLeaderElectionRequestProto election ->
-                        done(server.startLeaderElection(election));
+                case StartLeaderElectionRequestProto election -> {
+                    requests.aboutToCampaign();
+                    yield done(server.startLeaderElection(election));
+                }
                 default -> throw new IllegalArgumentException("nobody asks " + request);
             };
         } catch (IOException | RuntimeException | Error e) {
@@ -382,7 +384,11 @@ final class RaftPort implements RaftServerRpc {
             requests.campaigning();
         }
         var answers = RequestVoteReplyProto.parser();
-        return askOnce(WireFormat.Kind.VOTE, request.getServerRequest(), request, answers);
+        var answer = askOnce(WireFormat.Kind.VOTE, request.getServerRequest(), request, answers);
+        if (request.getPreVote() && answer.getServerReply().getSuccess()) {
+            requests.aboutToCampaign();
+        }
+        return answer;
     }
 
     /// A leader serves nobody before it has applied what is committed, and a member that has just

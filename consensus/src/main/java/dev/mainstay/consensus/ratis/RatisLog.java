@@ -98,12 +98,7 @@ public final class RatisLog implements ReplicatedLog {
         this.checkpoints = new Checkpoints(plan, host, workers);
         this.installs =
                 new Installs(
-                        plan.settings().directory(),
-                        plan.machine(),
-                        peers,
-                        timeout,
-                        timer,
-                        host);
+                        plan.settings().directory(), plan.machine(), peers, timeout, timer, host);
         var removal = new Removal(plan.identity(), peers, listener, timeout.multipliedBy(5));
         this.events =
                 new MemberEvents(
@@ -168,8 +163,8 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
-    public void proposeIn(long term, byte[] command, Consumer<Lost> lost) {
-        groupCommit.proposeIn(term, command, lost);
+    public void proposeIn(long term, byte[] command, Footprint footprint, Consumer<Lost> lost) {
+        groupCommit.proposeIn(term, command, footprint, lost);
     }
 
     @Override
@@ -413,6 +408,11 @@ public final class RatisLog implements ReplicatedLog {
         @Override
         public boolean isDiskFull() {
             return health.isDiskFull();
+        }
+
+        @Override
+        public void makeRoom() {
+            health.makeRoom();
         }
 
         @Override

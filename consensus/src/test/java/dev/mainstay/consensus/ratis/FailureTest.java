@@ -12,6 +12,7 @@ import dev.mainstay.consensus.Entry;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.Lost;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -423,6 +425,34 @@ class FailureTest {
             free.set(1);
 
             Await.until("purged", () -> LogFixtures.startIndex(leader) > 0);
+        }
+    }
+
+    /// Whatever is given up, something else takes at once.
+    @Test
+    void onADiskThatStaysFull_theLastOfTheBallastWaitsForAVote() throws Exception {
+        long piece = 8 << 20;
+        var looks = new AtomicLong();
+        LongSupplier nothingFree =
+                () -> {
+                    looks.incrementAndGet();
+                    return 0;
+                };
+        try (var group =
+                new LocalGroup(root, 3, options -> options.freeBytes(nothingFree, 16 * piece))) {
+            var node = group.node(0);
+            var ballast = node.directory().resolve("ballast");
+            try (var file = new RandomAccessFile(ballast.toFile(), "rw")) {
+                file.setLength(2 * piece);
+            }
+            node.start();
+            Await.until("it has looked again and again", () -> looks.get() > 3);
+            assertThat(Files.size(ballast)).isEqualTo(piece);
+
+            group.node(1).start();
+
+            group.awaitLeader();
+            assertThat(ballast).doesNotExist();
         }
     }
 

@@ -31,6 +31,9 @@ final class SlowFollower implements AutoCloseable {
     private static final MainstayRpc.Hooks NO_HOOKS =
             new MainstayRpc.Hooks() {
                 @Override
+                public void makeRoom() {}
+
+                @Override
                 public void voted() {}
 
                 @Override
