@@ -149,8 +149,8 @@ public final class GroupCommit implements AutoCloseable {
 
     /// See [ReplicatedLog#proposeIn]. The term is compared here and before the entry is built; a
     /// change after that is for the command itself to notice when it is applied.
-    public void proposeIn(long term, byte[] command, Consumer<Lost> lost) {
-        enqueue(new Waiting(term, Footprint.DELETES, command, null, lost));
+    public void proposeIn(long term, byte[] command, Footprint footprint, Consumer<Lost> lost) {
+        enqueue(new Waiting(term, footprint, command, null, lost));
     }
 
     private void enqueue(Waiting waiting) {

@@ -24,8 +24,7 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /// As [#propose], but only into an entry of `term`: in any other term the command is refused.
-    /// For commands that delete.
-    void proposeIn(long term, byte[] command, Consumer<Lost> lost);
+    void proposeIn(long term, byte[] command, Footprint footprint, Consumer<Lost> lost);
 
     /// An index such that a state which contains it contains every command acknowledged, to anyone,
     /// before this call (Raft dissertation, section 6.4). Works on every member: a follower asks

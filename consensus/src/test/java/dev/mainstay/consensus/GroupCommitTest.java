@@ -184,10 +184,10 @@ class GroupCommitTest {
 
     @Test
     void aCommandOfAnotherTerm_isRefused_alsoWhenTheTermChangesWhileItWaits() throws Exception {
-        commit.proposeIn(2, new byte[1], lost::add);
+        commit.proposeIn(2, new byte[1], Footprint.DELETES, lost::add);
         assertThat(lost.poll()).isEqualTo(new Refused(Reason.NOT_LEADER, null));
         var flying = fillWindow();
-        commit.proposeIn(1, new byte[1], lost::add);
+        commit.proposeIn(1, new byte[1], Footprint.DELETES, lost::add);
         propose(7);
 
         appender.term = 2;

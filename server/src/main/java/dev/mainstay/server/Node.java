@@ -126,7 +126,7 @@ public final class Node implements AutoCloseable {
         LOG.info("consistent recovery state reached at {}", machine.store().position());
         var doors = OpenDoors.check(config, identity, machine.store());
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
-        log = RatisLog.start(logSettings(), identity, machine, gateway, links);
+        log = RatisLog.start(logSettings(), identity, machine, gateway.listener(), links);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
         watches =
                 new WatchService(

@@ -155,12 +155,15 @@ class FateTest {
             long term = leader.log().standing().term();
             var lost = new CompletableFuture<Lost>();
 
-            leader.log().proposeIn(term + 1, new byte[1], lost::complete);
+            leader.log().proposeIn(term + 1, new byte[1], Footprint.DELETES, lost::complete);
 
             assertThat(lost.get(60, TimeUnit.SECONDS)).isInstanceOf(Refused.class);
             leader.log()
                     .proposeIn(
-                            term, "t".getBytes(StandardCharsets.UTF_8), l -> lost.obtrudeValue(l));
+                            term,
+                            "t".getBytes(StandardCharsets.UTF_8),
+                            Footprint.DELETES,
+                            l -> lost.obtrudeValue(l));
             Await.until("applied", () -> leader.machine().has("t"));
         }
     }

@@ -1,6 +1,5 @@
 package dev.mainstay.server.gateway;
 
-import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
@@ -56,9 +55,11 @@ final class Floors {
     /// Where the newest revision was seen first.
     private Position revised = Position.EMPTY;
 
+    /// @param firstMicros when the state with which this process began had changed last
     Floors(
             GroupGateway.Kept kept,
-            GroupStateMachine machine,
+            Supplier<Store> store,
+            long firstMicros,
             BooleanSupplier isDiskFull,
             TxnIds ids,
             Consumer<Command> write) {
@@ -66,10 +67,10 @@ final class Floors {
         this.kept = kept;
         this.history = new SeenRevisions(micros(kept.history()) / STEPS, System::nanoTime);
         this.outcomes = new SeenRevisions(micros(kept.outcome()) / STEPS, System::nanoTime);
-        this.store = machine::store;
+        this.store = store;
         this.ids = ids;
         this.write = write;
-        var _ = clock.now(0, machine.firstMicros());
+        var _ = clock.now(0, firstMicros);
     }
 
     /// Raises the floors where time or size says so, if this member leads. The others only look.

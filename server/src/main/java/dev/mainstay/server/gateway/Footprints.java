@@ -1,6 +1,7 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.Footprint;
+import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -10,7 +11,27 @@ import java.util.List;
 /// is nearly full, as etcd does under its alarm NOSPACE.
 public final class Footprints {
 
+    /// Of keys and values on a lease whose expiry takes next to nothing.
+    private static final long SMALL_LEASE_BYTES = 1 << 10;
+
     private Footprints() {}
+
+    /// The expiry of a small lease is taken as long as anything is, so that a dead holder's lock
+    /// passes on. That of a large one copies its values to the history, like any delete, and must
+    /// leave the room that it takes to let history go. May wait for the disk.
+    static Footprint ofExpiry(Store store, long lease) {
+        try (var view = store.openReadView()) {
+            long bytes = 0;
+            for (var key : view.leaseKeys(lease, SMALL_LEASE_BYTES + 1)) {
+                var version = view.get(key);
+                bytes += key.length() + (version == null ? 0 : version.value().length);
+                if (bytes > SMALL_LEASE_BYTES) {
+                    return Footprint.DELETES;
+                }
+            }
+            return Footprint.FREES;
+        }
+    }
 
     public static Footprint of(Command command) {
         return switch (command) {

@@ -1,5 +1,6 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
@@ -7,7 +8,6 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Pulse;
 import dev.mainstay.consensus.ReplicatedLog;
-import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.Standing;
 import dev.mainstay.server.group.Awaited;
 import dev.mainstay.server.group.GroupStateMachine;
@@ -21,7 +21,6 @@ import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,17 +28,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The gateway of one group.
 ///
 /// Put together in two steps, since log, state machine and gateway call each other: what the log
-/// and the state machine call ([#awaited], [#leaseListener] and the methods of [LogListener]) works
-/// from the beginning, the rest after [#start].
-public final class GroupGateway implements Gateway, LogListener {
+/// and the state machine call ([#awaited], [#leaseListener] and [#listener]) works from the
+/// beginning, the rest after [#start].
+public final class GroupGateway implements Gateway {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupGateway.class);
     private static final long RETRY_MILLIS = 10;
     private static final long EXPIRE_CALLS_MILLIS = 50;
     private static final long LEASE_TICK_MILLIS = 200;
@@ -82,8 +78,8 @@ public final class GroupGateway implements Gateway, LogListener {
     private final Leadership leadership = new Leadership();
     private final TxnIds ids = new TxnIds();
     private final LeaseClock clock = new LeaseClock();
-    private final Consumer<String> fatal;
     private final Timetable timetable;
+    private final LogListener listener;
 
     /// Volatile: set once by [#start], before any front door opens.
     private volatile @Nullable Parts parts;
@@ -92,13 +88,19 @@ public final class GroupGateway implements Gateway, LogListener {
     public GroupGateway(Settings settings, Threads threads, Consumer<String> fatal) {
         this.settings = settings;
         this.threads = threads;
-        this.fatal = fatal;
         timetable = new Timetable(threads, fatal);
         calls = new Calls(threads.eventLoop, new CallsWatch());
+        listener =
+                new GroupListener(
+                        leadership, calls, clock, timetable, () -> parts().dependencies, fatal);
     }
 
     public Awaited awaited() {
         return calls;
+    }
+
+    public LogListener listener() {
+        return listener;
     }
 
     public LeaseListener leaseListener() {
@@ -139,15 +141,25 @@ public final class GroupGateway implements Gateway, LogListener {
         var floors =
                 new Floors(
                         settings.kept,
-                        dependencies.machine,
+                        dependencies.machine::store,
+                        dependencies.machine.firstMicros(),
                         dependencies.isDiskFull,
                         ids,
                         this::writeQuietly);
-        timetable.every(LEASE_TICK_MILLIS, () -> leases.expire(ids, this::since));
+        timetable.every(LEASE_TICK_MILLIS, () -> expire(leases));
         timetable.every(settings.freshness.toMillis() * FRESHNESS_AT_REST, freshness::renew);
         timetable.every(FLOORS_MILLIS, () -> timetable.whenFree(() -> look(floors)));
         askForIncarnation(log.standing().self());
         timetable.begin();
+    }
+
+    private void expire(GroupLeases leases) {
+        if (isDiskFull()) {
+            timetable.whenFree(() ->
+                    leases.expire(ids, this::since, lease -> Footprints.ofExpiry(store(), lease)));
+        } else {
+            leases.expire(ids, this::since, _ -> Footprint.DELETES);
+        }
     }
 
     private void retryCalls() {
@@ -362,81 +374,6 @@ public final class GroupGateway implements Gateway, LogListener {
     /// No more timers, no more retries.
     public void stop() {
         timetable.stop();
-    }
-
-    @Override
-    public void leaderChanged(@Nullable MemberId leader, long term) {
-        leadership.leaderIs(leader);
-        timetable.later(() -> {
-            parts().dependencies.remote.leaderIs(leadership.leader().orElse(null));
-            calls.retry();
-        });
-    }
-
-    @Override
-    public void leadershipReady(long term) {
-        timetable.later(() -> {
-            var now = standing();
-            if (now.role() != Role.LEADER || now.term() != term) {
-                // Leadership was lost again, and that event came first.
-                return;
-            }
-            clock.lead(term);
-            // There may be a million: writes need not wait for them.
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("leases")
-                    .start(timetable.guarded(() -> loadLeases(term)));
-            leadership.leads(term);
-            LOG.info("leads the group in term {}", term);
-            calls.retry();
-        });
-    }
-
-    private void loadLeases(long term) {
-        try (var view = store().openReadView()) {
-            clock.load(term, view.leases(), System.nanoTime());
-        }
-    }
-
-    @Override
-    public void leadershipLost() {
-        leadership.leadsNoLonger();
-        timetable.later(() -> {
-            leadership.leadsNoLonger();
-            clock.stop();
-        });
-    }
-
-    @Override
-    public void membershipChanged(Membership membership) {
-        leadership.membersAre(membership);
-    }
-
-    @Override
-    public void removed() {
-        fatal.accept("this member is no longer part of the group: a new one can take its place");
-    }
-
-    @Override
-    public void failed(String reason, @Nullable Throwable cause) {
-        if (cause == null) {
-            fatal.accept(reason);
-            return;
-        }
-        LOG.error("the group stops on this node", cause);
-        // The last line is what an operator sees first.
-        fatal.accept(reason + ": " + told(cause));
-    }
-
-    /// With what is behind it: "failed to flush" alone does not say that the disk is broken.
-    private static String told(Throwable failure) {
-        var why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-        var cause = failure.getCause();
-        if (cause == null || why.contains(String.valueOf(cause.getMessage()))) {
-            return why;
-        }
-        return why + ": " + told(cause);
     }
 
     /// A command goes into the own log if this member leads, else to the leader.

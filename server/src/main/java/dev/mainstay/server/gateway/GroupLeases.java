@@ -1,5 +1,6 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.Lost;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReplicatedLog;
@@ -12,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /// Keepalives and expiry. The leader answers from its clock, the others ask the leader.
@@ -140,14 +142,15 @@ public final class GroupLeases implements Leases {
         }
     }
 
-    /// Proposes the end of the leases that are due. Timer thread.
-    void expire(TxnIds ids, LongSupplier since) {
+    /// Proposes the end of the leases that are due. Any thread on which `footprints` may run.
+    void expire(TxnIds ids, LongSupplier since, LongFunction<Footprint> footprints) {
         var due = clock.takeDue(System.nanoTime(), EXPIRIES_PER_TICK_MAX);
         for (long lease : due.leases()) {
             var command = new ExpireLease(ids.next(), since.getAsLong(), due.term(), lease);
             log.proposeIn(
                     due.term(),
                     CommandCodec.encode(command),
+                    footprints.apply(lease),
                     lost -> {
                         // It is neither proposed again under this id nor forwarded. If nobody knows
                         // what became of it, the term is over, and this clock with it.

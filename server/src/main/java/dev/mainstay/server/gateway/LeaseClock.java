@@ -31,7 +31,7 @@ final class LeaseClock implements LeaseListener {
         /// When the lease ends; each keep-alive moves it.
         long at;
 
-        /// Its place in [#queue], not behind `at`: a keep-alive need not move it.
+        /// Its place in [#queue], not behind `at` while it runs: a keep-alive need not move it.
         long lookAt;
 
         boolean isExpiring;
@@ -290,7 +290,8 @@ final class LeaseClock implements LeaseListener {
             var deadline = deadlines.get(lease);
             if (term == ofTerm && deadline != null) {
                 deadline.isExpiring = false;
-                deadline.lookAt = deadline.at;
+                // Behind those that are due by now: their ends may be taken.
+                deadline.lookAt = nanos.getAsLong();
                 queue.add(deadline);
             }
         } finally {

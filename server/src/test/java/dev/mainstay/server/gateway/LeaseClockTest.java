@@ -173,4 +173,15 @@ class LeaseClockTest {
         assertThat(clock.takeDue(secondsFromNow(6), MANY).leases()).containsExactly(2L);
         assertThat(clock.takeDue(secondsFromNow(11), MANY).leases()).containsExactly(1L);
     }
+
+    @Test
+    void aLeaseWhoseEndIsRefused_letsTheOtherDueOnesGoFirst() {
+        lead(3, 1, 2);
+        time.set(secondsFromNow(11));
+        assertThat(clock.takeDue(time.get(), 1).leases()).containsExactly(1L);
+
+        clock.expiryRefused(3, 1);
+
+        assertThat(clock.takeDue(time.get(), MANY).leases()).containsExactly(2L, 1L);
+    }
 }

@@ -149,7 +149,7 @@ public final class LiveMember implements LocalGroup.Crew {
 
     @Override
     public LogListener listener() {
-        return gateway;
+        return gateway.listener();
     }
 
     @Override

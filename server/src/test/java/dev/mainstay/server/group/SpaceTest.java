@@ -68,6 +68,41 @@ class SpaceTest {
     }
 
     @Test
+    void belowHalfOfTheReserve_aLockExpires_andALeaseWithMuchOnItWaits() throws Exception {
+        var free = new AtomicLong(Long.MAX_VALUE);
+        try (var members =
+                ThreeMembers.started(
+                        root,
+                        LiveMember.Fittings.USUAL,
+                        options -> options.calm().freeBytes(free::get, 1_000))) {
+            var leader = members.awaitLeader();
+            var client = clientOf(leader);
+            var gateway = leader.gateway();
+            // The large one is due first.
+            client.grant(1, 3);
+            client.grant(2, 3);
+            client.apply(
+                    Client.put(gateway.newId(), gateway.since(), "large", "v".repeat(2_000), 1));
+            client.apply(Client.put(gateway.newId(), gateway.since(), "lock", "", 2));
+            free.set(200);
+            Await.until(
+                    "noticed",
+                    () -> {
+                        var _ = client.keepAlive(1);
+                        var _ = client.keepAlive(2);
+                        return members.running().stream().allMatch(m -> m.gateway().isDiskFull());
+                    });
+            assertThat(client.get("lock")).isNotNull();
+
+            Await.until("the lock is free", () -> client.getLocal("lock") == null);
+            assertThat(client.get("large")).isNotNull();
+
+            free.set(500);
+            Await.until("the other one ends", () -> client.getLocal("large") == null);
+        }
+    }
+
+    @Test
     void theLeaderForgetsOldOutcomes_andAllMembersRefuseWhatIsOlder() throws Exception {
         var few = LiveMember.Fittings.keeping(Duration.ofHours(1), 10);
         try (var members = ThreeMembers.started(root, few, options -> options)) {

@@ -1,0 +1,119 @@
+package dev.mainstay.server.gateway;
+
+import dev.mainstay.consensus.LogListener;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Role;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a gateway does when its log tells of leaders, members and failures. Called on the log's
+/// threads, also before the gateway has started: what needs the rest of the node runs later, on the
+/// timer.
+final class GroupListener implements LogListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupListener.class);
+
+    private final Leadership leadership;
+    private final Calls calls;
+    private final LeaseClock clock;
+    private final Timetable timetable;
+    private final Supplier<GroupGateway.Dependencies> node;
+    private final Consumer<String> fatal;
+
+    /// @param node may be asked once `timetable` has begun
+    /// @param fatal ends the process with this as its last line
+    GroupListener(
+            Leadership leadership,
+            Calls calls,
+            LeaseClock clock,
+            Timetable timetable,
+            Supplier<GroupGateway.Dependencies> node,
+            Consumer<String> fatal) {
+        this.leadership = leadership;
+        this.calls = calls;
+        this.clock = clock;
+        this.timetable = timetable;
+        this.node = node;
+        this.fatal = fatal;
+    }
+
+    @Override
+    public void leaderChanged(@Nullable MemberId leader, long term) {
+        leadership.leaderIs(leader);
+        timetable.later(() -> {
+            node.get().remote().leaderIs(leadership.leader().orElse(null));
+            calls.retry();
+        });
+    }
+
+    @Override
+    public void leadershipReady(long term) {
+        timetable.later(() -> {
+            var now = node.get().log().standing();
+            if (now.role() != Role.LEADER || now.term() != term) {
+                // Leadership was lost again, and that event came first.
+                return;
+            }
+            clock.lead(term);
+            // There may be a million: writes need not wait for them.
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("leases")
+                    .start(timetable.guarded(() -> loadLeases(term)));
+            leadership.leads(term);
+            LOG.info("leads the group in term {}", term);
+            calls.retry();
+        });
+    }
+
+    private void loadLeases(long term) {
+        try (var view = node.get().machine().store().openReadView()) {
+            clock.load(term, view.leases(), System.nanoTime());
+        }
+    }
+
+    @Override
+    public void leadershipLost() {
+        leadership.leadsNoLonger();
+        timetable.later(() -> {
+            leadership.leadsNoLonger();
+            clock.stop();
+        });
+    }
+
+    @Override
+    public void membershipChanged(Membership membership) {
+        leadership.membersAre(membership);
+    }
+
+    @Override
+    public void removed() {
+        fatal.accept("this member is no longer part of the group: a new one can take its place");
+    }
+
+    @Override
+    public void failed(String reason, @Nullable Throwable cause) {
+        if (cause == null) {
+            fatal.accept(reason);
+            return;
+        }
+        LOG.error("the group stops on this node", cause);
+        // The last line is what an operator sees first.
+        fatal.accept(reason + ": " + told(cause));
+    }
+
+    /// With what is behind it: "failed to flush" alone does not say that the disk is broken.
+    private static String told(Throwable failure) {
+        var why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        var cause = failure.getCause();
+        if (cause == null || why.contains(String.valueOf(cause.getMessage()))) {
+            return why;
+        }
+        return why + ": " + told(cause);
+    }
+}
