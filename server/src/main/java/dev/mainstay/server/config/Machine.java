@@ -5,26 +5,24 @@ import java.lang.management.ManagementFactory;
 
 /// What this machine, or the container around this process, allows by its size. Three nodes on one
 /// laptop must fit, so a node takes a small part.
-final class Machine {
+record Machine(int processors, long memoryBytes) {
 
     private static final long MIB = 1024 * 1024;
 
-    private Machine() {}
-
-    static String blockCache() {
+    static Machine here() {
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-        return Math.max(32, system.getTotalMemorySize() / 64 / MIB) + " MiB";
+        return new Machine(Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize());
     }
 
-    static String writeRate() {
-        return Math.max(64, 32 * processors()) + " MiB";
+    String blockCache() {
+        return Math.max(32, memoryBytes / 64 / MIB) + " MiB";
     }
 
-    static String backgroundJobs() {
-        return "" + Math.max(2, processors() / 2);
+    String writeRate() {
+        return Math.max(64, 32 * processors) + " MiB";
     }
 
-    private static int processors() {
-        return Runtime.getRuntime().availableProcessors();
+    String backgroundJobs() {
+        return "" + Math.max(2, processors / 2);
     }
 }

@@ -206,20 +206,20 @@ public final class Settings {
                 of(
                         "disk.write_rate",
                         new Kind.Bytes(MIB, TIB),
-                        Machine.writeRate(),
+                        Machine.here().writeRate(),
                         "32 MiB for each processor, at least 64 MiB",
                         "Bytes per second that the state's files are written with, so that the log"
                                 + " does not wait for the disk."),
                 of(
                         "disk.background_jobs",
                         new Kind.Whole(1, 1_000),
-                        Machine.backgroundJobs(),
+                        Machine.here().backgroundJobs(),
                         "half the processors, at least 2",
                         "Files of the state that are written or merged at one time."),
                 of(
                         "memory.block_cache",
                         new Kind.Bytes(MIB, TIB),
-                        Machine.blockCache(),
+                        Machine.here().blockCache(),
                         "a 64th of the machine's memory, at least 32 MiB",
                         "Memory for blocks read from disk."),
                 of(
@@ -257,7 +257,8 @@ public final class Settings {
                         "listen.http_connections",
                         new Kind.Whole(1, 100_000),
                         "200",
-                        "Most connections on the HTTP port; more are closed at once."));
+                        "Most connections on the HTTP port, at most a fifth of the file handles;"
+                                + " more are closed at once."));
     }
 
     private static List<Setting> security() {

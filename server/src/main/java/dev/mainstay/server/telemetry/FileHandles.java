@@ -30,11 +30,12 @@ public final class FileHandles {
     private final long max;
     private final Complaints complaints = new Complaints();
 
-    /// Guarded by `this`, as the two below.
+    /// Guarded by `this`, as those below.
     private long counted;
 
     private int admitted = ADMITTED_PER_COUNT;
     private long refused;
+    private int setAside;
 
     FileHandles(LongSupplier open, long max) {
         this.open = open;
@@ -54,9 +55,17 @@ public final class FileHandles {
         return Math.clamp(max / 4, STORE_FILES_MIN, STORE_FILES_MAX);
     }
 
+    /// Keeps handles from other clients for the HTTP port, which cannot ask [#admitsClient].
+    ///
+    /// @return how many connections it may have: `wanted`, but a fifth of all handles at most
+    public synchronized int setAsideForHttp(int wanted) {
+        setAside = (int) Math.min(wanted, max / 5);
+        return setAside;
+    }
+
     /// Whether one more connection of a client may stay open. It counts already.
     public synchronized boolean admitsClient() {
-        long limit = max - storeFilesMax() - OTHERS;
+        long limit = max - storeFilesMax() - OTHERS - setAside;
         if (admitted >= ADMITTED_PER_COUNT || counted + admitted >= limit) {
             counted = open.getAsLong();
             admitted = 0;

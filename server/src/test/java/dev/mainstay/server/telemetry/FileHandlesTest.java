@@ -24,4 +24,18 @@ class FileHandlesTest {
         open.addAndGet(-10);
         assertThat(handles.admitsClient()).isTrue();
     }
+
+    @Test
+    void theHttpPort_hasItsHandlesBesideTheReserve_andNoMoreThanAFifthOfAll() {
+        var open = new AtomicLong(124);
+        var handles = new FileHandles(open::get, 1024);
+        assertThat(handles.setAsideForHttp(10_000)).isEqualTo(204);
+        assertThat(handles.setAsideForHttp(200)).isEqualTo(200);
+
+        while (handles.admitsClient()) {
+            open.incrementAndGet();
+        }
+
+        assertThat(open.get()).isEqualTo(1024 - 256 - 64 - 200);
+    }
 }

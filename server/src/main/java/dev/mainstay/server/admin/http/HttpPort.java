@@ -12,6 +12,7 @@ import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.Monitors;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -59,7 +60,7 @@ public final class HttpPort implements AutoCloseable {
         this.security = config.security();
         this.monitors = guards.monitors;
         this.isEncrypted = guards.tls != null;
-        bound(config.http().connectionsMax());
+        bound(FileHandles.OF_PROCESS.setAsideForHttp(config.http().connectionsMax()));
         var listen = config.listen();
         server = server(new InetSocketAddress(listen.host(), listen.httpPort()), guards.tls);
         server.setExecutor(threads);
