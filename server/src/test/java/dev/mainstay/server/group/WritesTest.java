@@ -227,4 +227,24 @@ class WritesTest {
         assertThat(follower.links().gauges().get("forwarded_bytes"))
                 .isBetween(1_000_000L, 10_000_000L);
     }
+
+    /// The most that `kv.request_bytes` permits.
+    @Test
+    void aPutOfTenMebibytes_isForwarded_replicated_andReadFromTheLogAgain() throws Exception {
+        var key = Client.newKey();
+        var value = "v".repeat(10 << 20);
+        var followers = members.followersOf(members.awaitLeader());
+        var away = followers.getLast();
+        members.stop(away);
+
+        clientOf(followers.getFirst()).put(key, value);
+        members.stop(followers.getFirst());
+        members.settle();
+
+        for (var member : members.running()) {
+            assertThat(value.equals(clientOf(member).get(key))).isTrue();
+        }
+        var client = clientOf(members.awaitLeader());
+        client.apply(Client.delete(Client.newId(), members.awaitLeader().gateway().since(), key));
+    }
 }
