@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// A member that stopped between adopting a checkpoint and installing it has a state ahead of its
 /// log. Ratis keeps the open segment then, and refuses every later entry ("gap between start index
-/// and first entry to append"). All of such a log is covered by the state: it is dropped. One
-/// that ends before a state which it has made itself does not get here: [TornTail] refuses it.
+/// and first entry to append"). All of such a log is covered by the state: it is dropped. One that
+/// ends before a state which it has made itself does not get here: [TornTail] refuses it.
 final class OvertakenLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(OvertakenLog.class);

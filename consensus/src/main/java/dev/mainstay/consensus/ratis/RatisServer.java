@@ -132,7 +132,9 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
                 file.restore();
             }
             var adopted = AdoptedIndex.in(plan.settings().directory());
-            TornTail.check(plan.identity().logDirectory(), adopted.syncedBy(plan.machine().durable().index()));
+            TornTail.check(
+                    plan.identity().logDirectory(),
+                    adopted.syncedBy(plan.machine().durable().index()));
             var first = lastApplied(plan);
             server = build(plan, first, events, hooks);
             server.start();

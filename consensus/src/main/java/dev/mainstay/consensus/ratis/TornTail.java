@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.GroupCommit;
+import dev.mainstay.consensus.LogIndex;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.StandardOpenOption;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.mainstay.consensus.LogIndex;
 
 /// Looks at the open segment of a log before Ratis does, on the starting thread.
 ///

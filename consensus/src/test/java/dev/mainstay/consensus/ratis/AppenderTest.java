@@ -2,15 +2,15 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.consensus.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
-import dev.mainstay.consensus.Await;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
 class AppenderTest {
@@ -50,7 +50,8 @@ class AppenderTest {
 
     /// Ratis would put another thread in its place, whose follower counts for no majority.
     @Test
-    void aReadOfTheLogThatThrows_isTriedAgain_andTheFollowerCounts(@TempDir Path root) throws Exception {
+    void aReadOfTheLogThatThrows_isTriedAgain_andTheFollowerCounts(@TempDir Path root)
+            throws Exception {
         try (var group = LocalGroup.started(root, 3, options -> options.smallSegments().calm())) {
             var first = group.awaitLeader();
             var away = group.followersOf(first).getFirst();
@@ -71,7 +72,9 @@ class AppenderTest {
                 Files.move(root.resolve(file.getFileName()), file);
             }
 
-            group.followersOf(leader).stream().filter(node -> !node.equals(away)).forEach(LocalGroup.Node::stop);
+            group.followersOf(leader).stream()
+                    .filter(node -> !node.equals(away))
+                    .forEach(LocalGroup.Node::stop);
             leader.commit("needs the one that was away");
         }
     }

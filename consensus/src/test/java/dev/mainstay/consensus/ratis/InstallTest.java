@@ -8,6 +8,7 @@ import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
 
 /// Traps 4, 5, 6, 7 and 17: a member that was away catches up, whatever happens meanwhile.
 class InstallTest {

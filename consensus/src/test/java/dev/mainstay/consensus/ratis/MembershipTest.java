@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
+import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.Role;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,9 +27,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import dev.mainstay.consensus.CountingMachine;
-import dev.mainstay.consensus.LogPosition;
-import java.io.IOException;
 
 /// Traps 14 and 16, and changes of who votes and who leads.
 class MembershipTest {
@@ -243,7 +243,8 @@ class MembershipTest {
             joiner.start();
 
             for (int i = 0; i < 2; i++) {
-                assertThatThrownBy(() -> leader.log().changeMembers(joiner.member(), null, PATIENCE))
+                assertThatThrownBy(
+                                () -> leader.log().changeMembers(joiner.member(), null, PATIENCE))
                         .hasMessageContaining("NOPROGRESS");
             }
 

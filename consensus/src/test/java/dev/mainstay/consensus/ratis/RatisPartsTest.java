@@ -2,16 +2,16 @@ package dev.mainstay.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.consensus.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Objects;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
-import dev.mainstay.consensus.Await;
-import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 
 /// Parts of Ratis that it promises to nobody, and whose change no other test would show.
 class RatisPartsTest {
@@ -44,7 +44,8 @@ class RatisPartsTest {
             var ratis = follower.asked(false);
             var written = ratis.append(follower.entry(1, 1, 0));
             Await.until("it is in memory", () -> follower.hasEntry(0));
-            var commit = follower.entry(1, 1, 1).toBuilder().clearEntries().setLeaderCommit(0).build();
+            var commit =
+                    follower.entry(1, 1, 1).toBuilder().clearEntries().setLeaderCommit(0).build();
 
             assertThat(ratis.append(commit).get().getResult()).isEqualTo(AppendResult.SUCCESS);
             assertThat(follower.committed()).isEqualTo(-1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.LogIndex;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import dev.mainstay.consensus.LogIndex;
 
 /// Trap 13: a power loss in the middle of a write must not keep a member down, and nothing else may
 /// cut its log. On files that Ratis wrote.
