@@ -40,10 +40,15 @@ final class Checkpoints implements AutoCloseable {
     /// So much is applied within a fraction of a second.
     private static final long REPLAY_BYTES_MAX = 256 << 10;
 
+    /// Of the disk's reserve so little stays in the log that it makes no difference. It holds the
+    /// elections that a restarted member has missed, whose disk may have no room for a checkpoint.
+    private static final int KEPT_OF_RESERVE = 1024;
+
     private final StateMachine machine;
     private final Host host;
     private final Path directory;
     private final KeptLog kept;
+    private final KeptLog keptWhenFull;
     private final ExecutorService workers;
     private final long bytesBetween;
     private final AtomicBoolean isUnderWay = new AtomicBoolean();
@@ -63,6 +68,8 @@ final class Checkpoints implements AutoCloseable {
         this.host = host;
         this.directory = plan.identity().currentDirectory();
         this.kept = new KeptLog(plan.settings().keptBytes(), plan.settings().keptEntries());
+        long little = plan.settings().diskReserveBytes() / KEPT_OF_RESERVE;
+        this.keptWhenFull = new KeptLog(Math.min(little, kept.bytes()), kept.entries());
         this.workers = workers;
         this.bytesBetween = plan.settings().checkpointBytes();
     }
@@ -136,9 +143,7 @@ final class Checkpoints implements AutoCloseable {
             return;
         }
         try {
-            // On a nearly full disk a member that is behind has to fetch the state, and one that
-            // does so has to begin again.
-            long unwanted = host.isDiskFull() ? Long.MAX_VALUE : unwanted(server);
+            long unwanted = unwanted(server);
             var _ = server.division().getRaftLog().purge(Math.min(durable.getIndex(), unwanted));
         } catch (IOException | RuntimeException e) {
             LOG.warn("the log was not purged, trying again later", e);
@@ -147,6 +152,11 @@ final class Checkpoints implements AutoCloseable {
 
     /// The last index that other members will not need.
     private long unwanted(RatisServer server) throws IOException {
+        if (host.isDiskFull()) {
+            // A member that is far behind has to fetch the state, and one that does so has to begin
+            // again.
+            return keptWhenFull.purgeable(directory, server.lastIndex());
+        }
         return Math.min(
                 machine.purgeLimit().value(), kept.purgeable(directory, server.lastIndex()));
     }

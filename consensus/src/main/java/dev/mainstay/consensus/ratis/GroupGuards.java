@@ -75,7 +75,7 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void aboutToCampaign() {
+    public void termMayRise() {
         hooks.makeRoom();
     }
 

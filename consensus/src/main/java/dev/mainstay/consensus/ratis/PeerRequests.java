@@ -28,8 +28,8 @@ interface PeerRequests {
     /// The last connection of another member has ended.
     default void hungUp(MemberId member) {}
 
-    /// This member may raise its term and vote for itself next.
-    default void aboutToCampaign() {}
+    /// This member is about to write a new term, as it campaigns or hears of one meanwhile.
+    default void termMayRise() {}
 
     /// This member asks the others for their votes now, and has given itself its own.
     default void campaigning() {}

@@ -337,7 +337,7 @@ final class RaftPort implements RaftServerRpc {
                 case InstallSnapshotRequestProto install ->
                         OwnThread.start(() -> requests.install(install));
                 case StartLeaderElectionRequestProto election -> {
-                    requests.aboutToCampaign();
+                    requests.termMayRise();
                     yield done(server.startLeaderElection(election));
                 }
                 default -> throw new IllegalArgumentException("nobody asks " + request);
@@ -385,8 +385,9 @@ final class RaftPort implements RaftServerRpc {
         }
         var answers = RequestVoteReplyProto.parser();
         var answer = askOnce(WireFormat.Kind.VOTE, request.getServerRequest(), request, answers);
-        if (request.getPreVote() && answer.getServerReply().getSuccess()) {
-            requests.aboutToCampaign();
+        boolean isBehind = answer.getTerm() > request.getCandidateTerm();
+        if (isBehind || (request.getPreVote() && answer.getServerReply().getSuccess())) {
+            requests.termMayRise();
         }
         return answer;
     }

@@ -428,6 +428,28 @@ class FailureTest {
         }
     }
 
+    @Test
+    void onAFullDisk_theLittleThatElectionsWrite_staysInTheLog() throws Exception {
+        try (var group =
+                LocalGroup.started(
+                        root,
+                        1,
+                        options -> {
+                            options.keptBytes = 1 << 30;
+                            return options.freeBytes(() -> 1, 1 << 30);
+                        })) {
+            var node = group.awaitLeader();
+            node.stop();
+            node.start();
+            group.awaitLeader();
+            assertThat(LogFixtures.closedSegments(node)).isNotEmpty();
+
+            node.log().checkpoint();
+
+            assertThat(LogFixtures.startIndex(node)).isZero();
+        }
+    }
+
     /// Whatever is given up, something else takes at once.
     @Test
     void onADiskThatStaysFull_theLastOfTheBallastWaitsForAVote() throws Exception {

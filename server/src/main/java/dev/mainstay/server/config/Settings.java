@@ -183,8 +183,8 @@ public final class Settings {
                         new Kind.Bytes(0, 100 * TIB),
                         "128 MiB",
                         "Log kept behind the checkpoint, so that a member that was away for a"
-                                + " short time need not fetch the whole state; none while the"
-                                + " disk is nearly full."),
+                                + " short time need not fetch the whole state; at most a"
+                                + " thousandth of disk.reserve while the disk is nearly full."),
                 of(
                         "log.kept_entries",
                         new Kind.Whole(0, 100_000_000),
