@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,11 +40,15 @@ final class Checkpoints implements AutoCloseable {
     /// So much is applied within a fraction of a second.
     private static final long REPLAY_BYTES_MAX = 256 << 10;
 
+    /// Of the disk's reserve so little stays in the log that it makes no difference. It holds the
+    /// elections that a restarted member has missed, whose disk may have no room for a checkpoint.
+    private static final int KEPT_OF_RESERVE = 1024;
+
     private final StateMachine machine;
     private final Host host;
     private final Path directory;
     private final KeptLog kept;
-    private final SyncedIndex synced;
+    private final KeptLog keptWhenFull;
     private final ExecutorService workers;
     private final long bytesBetween;
     private final AtomicBoolean isUnderWay = new AtomicBoolean();
@@ -63,9 +66,10 @@ final class Checkpoints implements AutoCloseable {
     Checkpoints(RatisServer.Plan plan, Host host, ExecutorService workers) {
         this.machine = plan.machine();
         this.host = host;
-        this.synced = SyncedIndex.of(plan.identity().logDirectory());
         this.directory = plan.identity().currentDirectory();
         this.kept = new KeptLog(plan.settings().keptBytes(), plan.settings().keptEntries());
+        long little = plan.settings().diskReserveBytes() / KEPT_OF_RESERVE;
+        this.keptWhenFull = new KeptLog(Math.min(little, kept.bytes()), kept.entries());
         this.workers = workers;
         this.bytesBetween = plan.settings().checkpointBytes();
     }
@@ -127,20 +131,7 @@ final class Checkpoints implements AutoCloseable {
                                                 TIMEOUT.toMillis(),
                                                 1)),
                 TIMEOUT);
-        noteSynced(server.division().getRaftLog());
         purge();
-    }
-
-    /// The state is durable that far; so was the log, unless a checkpoint brought the state.
-    private void noteSynced(RaftLog log) {
-        var index = machine.durable().index();
-        try {
-            if (log.getTermIndex(index.value()) != null && log.getFlushIndex() >= index.value()) {
-                synced.write(index);
-            }
-        } catch (IOException | RuntimeException e) {
-            LOG.warn("{} was not written", synced, e);
-        }
     }
 
     /// Lets all of the log go that the durable state covers and nobody wants to be kept.
@@ -152,9 +143,7 @@ final class Checkpoints implements AutoCloseable {
             return;
         }
         try {
-            // On a nearly full disk a member that is behind has to fetch the state, and one that
-            // does so has to begin again.
-            long unwanted = host.isDiskFull() ? Long.MAX_VALUE : unwanted(server);
+            long unwanted = unwanted(server);
             var _ = server.division().getRaftLog().purge(Math.min(durable.getIndex(), unwanted));
         } catch (IOException | RuntimeException e) {
             LOG.warn("the log was not purged, trying again later", e);
@@ -163,6 +152,11 @@ final class Checkpoints implements AutoCloseable {
 
     /// The last index that other members will not need.
     private long unwanted(RatisServer server) throws IOException {
+        if (host.isDiskFull()) {
+            // A member that is far behind has to fetch the state, and one that does so has to begin
+            // again.
+            return keptWhenFull.purgeable(directory, server.lastIndex());
+        }
         return Math.min(
                 machine.purgeLimit().value(), kept.purgeable(directory, server.lastIndex()));
     }

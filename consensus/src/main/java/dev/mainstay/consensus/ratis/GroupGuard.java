@@ -8,6 +8,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 ///   install: Ratis takes it over before it looks at the term. And two who ask at once, or one who
 ///   asks while entries are applied, do not write the configuration's file at once. Nor does an
 ///   install begin while entries are on their way to the disk.
+/// - A member whose fetches of a checkpoint keep failing says so: Ratis calls that progress.
 /// - A follower takes no more than it can apply ([Backlog]): Ratis keeps it in its memory, however
 ///   much it is.
 /// - A replica, and a voter that was one, plays the part that its newest configuration gives it
@@ -37,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Any thread.
 final class GroupGuard implements PeerRequests {
+
+    /// The answer of a member whose fetches keep failing. Ratis has no word for that, and uses this
+    /// one only where it sends checkpoints itself.
+    static final InstallSnapshotResult FETCH_FAILS = InstallSnapshotResult.SNAPSHOT_EXPIRED;
 
     private static final long APPLIED_NANOS_MAX = 500_000_000;
 
@@ -76,7 +82,14 @@ final class GroupGuard implements PeerRequests {
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         // Of itself a leader tells no more than the follower will have then.
         request.getCommitInfosList().forEach(info -> hooks.committed(info.getCommitIndex()));
+        if (request.getEntriesCount() > 0 || isNew(request.getLeaderTerm())) {
+            hooks.makeRoom();
+        }
         return appends.append(request);
+    }
+
+    private boolean isNew(long term) {
+        return term > division.getInfo().getCurrentTerm();
     }
 
     private CompletableFuture<AppendEntriesReplyProto> appendInOrder(
@@ -137,6 +150,7 @@ final class GroupGuard implements PeerRequests {
             }
             return dead.judge(request, ratis.vote(request));
         }
+        hooks.makeRoom();
         RequestVoteReplyProto reply;
         synchronized (voting) {
             reply = ratis.vote(request);
@@ -186,6 +200,9 @@ final class GroupGuard implements PeerRequests {
     @Override
     public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
             throws IOException {
+        if (isNew(request.getLeaderTerm())) {
+            hooks.makeRoom();
+        }
         // An install empties the queue to the disk: what waits there would never be answered, and
         // no later entry taken.
         return appends.between(() -> installAlone(request));
@@ -201,7 +218,10 @@ final class GroupGuard implements PeerRequests {
                 // install.
                 ApplyLag.await(() -> ApplyLag.isNone(division), APPLIED_NANOS_MAX);
             }
-            return ratis.install(asked);
+            var answer = ratis.install(asked);
+            return answer.getResult() == InstallSnapshotResult.IN_PROGRESS && hooks.isFetchFailing()
+                    ? answer.toBuilder().setResult(FETCH_FAILS).build()
+                    : answer;
         }
     }
 

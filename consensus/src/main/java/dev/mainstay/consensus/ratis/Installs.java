@@ -39,6 +39,12 @@ final class Installs implements AutoCloseable {
     /// how long what was fetched is kept for another attempt, as that member keeps it.
     private static final long DEPOSED_SECONDS = 60;
 
+    /// A fetch that breaks off once or twice may still go on where it was.
+    private static final int FAILURES_TOLERATED = 2;
+
+    /// Longer than a leader waits for a new member that gets nowhere (`staging.timeout`).
+    private static final long FAILING_NANOS = TimeUnit.SECONDS.toNanos(90);
+
     /// What an install asks of the member.
     interface Host {
 
@@ -49,6 +55,7 @@ final class Installs implements AutoCloseable {
     }
 
     private final Path incoming;
+    private final AdoptedIndex adopted;
     private final StateMachine machine;
     private final Peers peers;
     private final Duration pickUpTime;
@@ -61,6 +68,11 @@ final class Installs implements AutoCloseable {
     private Stage stage = new Stage.Idle(System.nanoTime());
 
     private boolean isClosed;
+
+    /// How many attempts in a row have failed, and when the last one did.
+    private int failures;
+
+    private long failedNanos;
 
     /// How far the bringing of a checkpoint is. One stage follows the other, and any but the last
     /// two may fall back to the first.
@@ -81,14 +93,16 @@ final class Installs implements AutoCloseable {
         record Installing() implements Stage {}
     }
 
+    /// @param directory the member's
     Installs(
-            Path incoming,
+            Path directory,
             StateMachine machine,
             Peers peers,
             Duration pickUpTime,
             ScheduledExecutorService timer,
             Host host) {
-        this.incoming = incoming;
+        this.incoming = directory.resolve("incoming");
+        this.adopted = AdoptedIndex.in(directory);
         this.machine = machine;
         this.peers = peers;
         this.pickUpTime = pickUpTime;
@@ -201,6 +215,14 @@ final class Installs implements AutoCloseable {
                 case Stage.Idle _, Stage.Fetching _ -> false;
                 case Stage.Adopting _, Stage.Adopted _, Stage.Installing _ -> true;
             };
+        }
+    }
+
+    /// Whether attempts keep failing, as they do without room on the disk. An attempt that lasts
+    /// ends this after a while.
+    boolean isFailing() {
+        synchronized (lock) {
+            return failures > FAILURES_TOLERATED && System.nanoTime() - failedNanos < FAILING_NANOS;
         }
     }
 
@@ -336,8 +358,7 @@ final class Installs implements AutoCloseable {
                 }
                 stage = new Stage.Adopting(this);
             }
-            machine.adopt(incoming);
-            var _ = end(position);
+            takeOver(position);
             host.rebuild("its state was not that of the others, and is replaced");
         }
 
@@ -366,8 +387,7 @@ final class Installs implements AutoCloseable {
         }
 
         private void adopt(Question asked, LogPosition position) throws IOException {
-            machine.adopt(incoming);
-            var _ = end(position);
+            takeOver(position);
             LOG.info("adopted a checkpoint that covers the log up to {}", position);
             asked.answer.complete(RaftNames.termIndex(position));
             var _ =
@@ -375,6 +395,13 @@ final class Installs implements AutoCloseable {
                             () -> rebuildIfStillDue(position),
                             pickUpTime.toMillis(),
                             TimeUnit.MILLISECONDS);
+        }
+
+        private void takeOver(LogPosition position) throws IOException {
+            // First: a start must not take the log that the checkpoint overtakes for a damaged one.
+            adopted.raiseTo(position.index());
+            machine.adopt(incoming);
+            var _ = end(position);
         }
 
         private void fail(IOException why) {
@@ -387,10 +414,14 @@ final class Installs implements AutoCloseable {
 
         private @Nullable Question end(@Nullable LogPosition result) {
             synchronized (lock) {
-                stage =
-                        result == null
-                                ? new Stage.Idle(System.nanoTime())
-                                : new Stage.Adopted(result);
+                if (result == null) {
+                    failures++;
+                    failedNanos = System.nanoTime();
+                    stage = new Stage.Idle(failedNanos);
+                } else {
+                    failures = 0;
+                    stage = new Stage.Adopted(result);
+                }
                 lock.notifyAll();
                 return question;
             }

@@ -28,6 +28,9 @@ interface PeerRequests {
     /// The last connection of another member has ended.
     default void hungUp(MemberId member) {}
 
+    /// This member is about to write a new term, as it campaigns or hears of one meanwhile.
+    default void termMayRise() {}
+
     /// This member asks the others for their votes now, and has given itself its own.
     default void campaigning() {}
 

@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
+import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Peers.Fitness;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.Role;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -208,6 +211,45 @@ class MembershipTest {
                 isOver.set(true);
             }
             writing.get();
+        }
+    }
+
+    /// No checkpoint ever arrives whole.
+    private static final class Unlucky extends CountingMachine {
+
+        Unlucky(Path directory) throws IOException {
+            super(directory);
+        }
+
+        @Override
+        public LogPosition verify(Path fetched) throws IOException {
+            throw new IOException("no room");
+        }
+    }
+
+    @Test
+    void aMemberThatAnswers_butNeverGetsTheState_isGivenUp() throws Exception {
+        try (var group =
+                LocalGroup.started(
+                        root,
+                        1,
+                        options -> {
+                            options.properties.put("raft.server.staging.timeout", "1s");
+                            return options.machines(Unlucky::new);
+                        })) {
+            var leader = group.awaitLeader();
+            leader.commit("x");
+            leader.log().checkpoint();
+            var joiner = group.joiner();
+            joiner.start();
+
+            for (int i = 0; i < 2; i++) {
+                assertThatThrownBy(
+                                () -> leader.log().changeMembers(joiner.member(), null, PATIENCE))
+                        .hasMessageContaining("NOPROGRESS");
+            }
+
+            assertThat(voters(leader)).containsExactly(leader.id());
         }
     }
 

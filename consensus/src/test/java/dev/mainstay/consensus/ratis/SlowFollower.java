@@ -31,6 +31,9 @@ final class SlowFollower implements AutoCloseable {
     private static final MainstayRpc.Hooks NO_HOOKS =
             new MainstayRpc.Hooks() {
                 @Override
+                public void makeRoom() {}
+
+                @Override
                 public void voted() {}
 
                 @Override
@@ -47,6 +50,11 @@ final class SlowFollower implements AutoCloseable {
 
                 @Override
                 public boolean isCommitAwaited() {
+                    return false;
+                }
+
+                @Override
+                public boolean isFetchFailing() {
                     return false;
                 }
             };
@@ -82,6 +90,10 @@ final class SlowFollower implements AutoCloseable {
 
     boolean hasEntry(long index) {
         return running.division().getRaftLog().getTermIndex(index) != null;
+    }
+
+    long committed() {
+        return running.division().getRaftLog().getLastCommittedIndex();
     }
 
     long termAt(long index) {

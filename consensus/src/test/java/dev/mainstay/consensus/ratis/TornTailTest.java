@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.LogIndex;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,6 +71,21 @@ class TornTailTest {
         group.close();
     }
 
+    /// As after a clean stop, which makes the state durable without a checkpoint.
+    @Test
+    void aLostSector_ofAnEntryThatTheStateHas_keepsTheMemberDown() throws Exception {
+        node.machine().flush();
+        overwrite((lastAt() / 512 + 2) * 512, new byte[512]);
+        var before = Files.readAllBytes(segment());
+
+        assertThatThrownBy(node::start)
+                .isInstanceOf(CannotStartException.class)
+                .hasMessageContaining("damaged")
+                .hasMessageContaining("replace this member");
+        assertThat(Arrays.equals(Files.readAllBytes(segment()), before)).isTrue();
+        group.close();
+    }
+
     @Test
     void anEntryThatWasWrittenAndChanged_keepsTheMemberDown() throws Exception {
         overwrite(lastAt() + 1_000, "X".getBytes(StandardCharsets.US_ASCII));
@@ -107,11 +123,11 @@ class TornTailTest {
     /// After a failed sync the system would take its bytes for synced.
     @Test
     void aGoodLog_isWrittenAgain_beforeItIsSynced() throws Exception {
-        TornTail.check(LogFixtures.current(node).resolve(".."));
+        TornTail.check(LogFixtures.current(node).resolve(".."), LogIndex.NONE);
         var longAgo = FileTime.fromMillis(1_000_000);
         Files.setLastModifiedTime(segment(), longAgo);
 
-        TornTail.check(LogFixtures.current(node).resolve(".."));
+        TornTail.check(LogFixtures.current(node).resolve(".."), LogIndex.NONE);
 
         assertThat(Files.getLastModifiedTime(segment())).isGreaterThan(longAgo);
         group.close();
@@ -121,7 +137,7 @@ class TornTailTest {
     void aGoodLog_keepsItsBytes() throws Exception {
         var before = Files.readAllBytes(segment());
 
-        TornTail.check(LogFixtures.current(node).resolve(".."));
+        TornTail.check(LogFixtures.current(node).resolve(".."), LogIndex.NONE);
 
         assertThat(Arrays.equals(Files.readAllBytes(segment()), before)).isTrue();
         group.close();
