@@ -159,6 +159,7 @@ public final class Node implements AutoCloseable {
                 log::commitAwaited,
                 log::leaderSilentMillis,
                 log::renew,
+                links::isFetching,
                 log::gauges);
     }
 
@@ -252,6 +253,7 @@ public final class Node implements AutoCloseable {
                         config.limits(),
                         () -> made(snapshot.make()),
                         doorkeeper);
+        every(SQL_UPKEEP_MILLIS, etcd::lookForDeviation);
         every(1_000, () -> etcd.lookAtAnswers(System.nanoTime()));
         every(SQL_UPKEEP_MILLIS, () -> lookAtUsers(etcd));
         every(config.raft().electionTimeout().toMillis(), etcd::lookForLeader);

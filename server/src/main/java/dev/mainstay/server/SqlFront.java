@@ -55,8 +55,6 @@ final class SqlFront implements AutoCloseable {
     /// Nobody writes meanwhile.
     private static final Duration HOLD_BACK = Duration.ofMillis(700);
 
-    private static final Duration DRAIN = Duration.ofSeconds(8);
-
     private final FormatGate formats;
     private final Promises promises;
     private final StoreDatabase database;
@@ -101,6 +99,7 @@ final class SqlFront implements AutoCloseable {
     /// @param commitAwaited see [dev.mainstay.consensus.ReplicatedLog#commitAwaited]
     /// @param silentMillis see [dev.mainstay.consensus.ReplicatedLog#leaderSilentMillis]
     /// @param renew see [dev.mainstay.consensus.ReplicatedLog#renew]
+    /// @param isCopying whether this node fetches the state of the leader
     /// @param gauges of the log
     record Ties(
             LeaderLink link,
@@ -108,6 +107,7 @@ final class SqlFront implements AutoCloseable {
             Runnable commitAwaited,
             LongSupplier silentMillis,
             Runnable renew,
+            BooleanSupplier isCopying,
             Supplier<Map<String, Double>> gauges) {}
 
     static SqlFront open(
@@ -128,7 +128,6 @@ final class SqlFront implements AutoCloseable {
         var database = new StoreDatabase(replica);
         var chronicle = new Chronicle(gateway, ties.silentMillis, config.raft().electionTimeout());
         var comparison = new Comparison(gateway, ties.renew);
-        replica.refuseWhile(comparison::isWrong);
         var cluster =
                 new NodeCluster(
                         gateway,
@@ -139,6 +138,7 @@ final class SqlFront implements AutoCloseable {
         var engine = new SqlEngine(database, cluster);
         int number = CancelForwarder.number(identity.member());
         var sessions = new Sessions(database, new CatalogStore(), engine, number, SESSIONS_MAX);
+        var answers = cluster.answers(replica.replay(), ties.isCopying, sessions::tell);
         ties.desk.open(
                 new LeaderDesk.Service(
                         database.locks(),
@@ -146,11 +146,11 @@ final class SqlFront implements AutoCloseable {
                         ties.commitAwaited,
                         () -> gateway.store().position().revision(),
                         replica::progress,
-                        sessions::tell,
+                        answers,
                         () -> replica.open(Recency.STRICT)));
         cluster.askBy((member, question) ->
                 member.id().equals(identity.member())
-                        ? sessions.tell(question)
+                        ? answers.apply(question)
                         : ties.link.sessions(member, question, PATIENCE_MILLIS));
         accounts.open(sessions);
         var others = new CancelForwarder(gateway::membership, identity.member());
@@ -234,7 +234,6 @@ final class SqlFront implements AutoCloseable {
         }
     }
 
-    /// What ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
     private void tidy() {
         long begun = System.nanoTime();
         long piece = begun;
@@ -248,6 +247,7 @@ final class SqlFront implements AutoCloseable {
         }
     }
 
+    /// What ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
     private Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
         for (var object : sessions.look().objects()) {
@@ -271,7 +271,7 @@ final class SqlFront implements AutoCloseable {
 
     /// To be called once another node leads: transactions that are under way may still end.
     void drain() {
-        port.drain(DRAIN);
+        port.drain(sessions.drainTimeout());
     }
 
     @Override

@@ -40,6 +40,16 @@ public final class FormatGate {
         return isOpen;
     }
 
+    /// The newest format that this build reads.
+    public static int newest() {
+        return FORMAT;
+    }
+
+    /// The group's format.
+    public int inUse() {
+        return read(GROUP);
+    }
+
     /// Does what is due. To be called now and then, by one thread that may block on the disk.
     public void look() {
         if (isOpen()) {

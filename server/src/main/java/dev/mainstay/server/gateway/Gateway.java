@@ -79,6 +79,17 @@ public interface Gateway {
     /// Whether writes are refused on this node because its disk is nearly full.
     boolean isDiskFull();
 
+    /// Whether this member is known to hold something else than the others: then its front doors
+    /// serve nobody. Its own commands and the log go on, or it could not be mended.
+    default boolean isDeviant() {
+        return false;
+    }
+
+    /// For whoever compares the members.
+    default void setDeviant(boolean isDeviant) {
+        throw new UnsupportedOperationException("there is nobody to compare with");
+    }
+
     /// The one thread that answers gRPC calls. Nothing on it may block.
     Executor eventLoop();
 

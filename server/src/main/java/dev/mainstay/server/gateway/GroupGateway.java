@@ -88,6 +88,9 @@ public final class GroupGateway implements Gateway, LogListener {
     /// Volatile: set once by [#start], before any front door opens.
     private volatile @Nullable Parts parts;
 
+    /// Volatile: written by whoever compares the members.
+    private volatile boolean isDeviant;
+
     /// @param fatal ends the process with this as its last line
     public GroupGateway(Settings settings, Threads threads, Consumer<String> fatal) {
         this.settings = settings;
@@ -327,6 +330,16 @@ public final class GroupGateway implements Gateway, LogListener {
     @Override
     public boolean isDiskFull() {
         return parts().dependencies.isDiskFull.getAsBoolean();
+    }
+
+    @Override
+    public boolean isDeviant() {
+        return isDeviant;
+    }
+
+    @Override
+    public void setDeviant(boolean isDeviant) {
+        this.isDeviant = isDeviant;
     }
 
     @Override

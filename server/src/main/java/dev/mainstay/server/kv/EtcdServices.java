@@ -25,6 +25,8 @@ public final class EtcdServices {
     private final Gateway gateway;
     private final LeaderRequired leaderRequired;
     private final LearnerLimits learnerLimits;
+    private final Deviation deviation;
+    private final MinimumLsn minimumLsn;
     private final NodeConfig.Limits limits;
     private final List<BindableService> services;
 
@@ -36,6 +38,8 @@ public final class EtcdServices {
             Doorkeeper doorkeeper) {
         this.leaderRequired = new LeaderRequired(gateway);
         this.learnerLimits = new LearnerLimits(gateway);
+        this.deviation = new Deviation(gateway);
+        this.minimumLsn = new MinimumLsn(gateway, limits.requestTimeout().toNanos());
         this.limits = limits;
         this.gateway = gateway;
         this.book = new AccountBook(gateway, sql, limits.requestTimeout().toNanos());
@@ -88,12 +92,13 @@ public final class EtcdServices {
         // Behind the limit, which looks at bytes.
         var checked = ServerInterceptors.intercept(service.bindService(), learnerLimits, access);
         var limited = new MessageLimit(messageBytesMax()).before(checked);
-        return ServerInterceptors.intercept(limited, leaderRequired, answers);
+        return ServerInterceptors.intercept(
+                limited, leaderRequired, deviation, answers, minimumLsn);
     }
 
     /// `service` with the look at who asks only: for those that are not etcd's.
     public ServerServiceDefinition checked(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(service, access);
+        return ServerInterceptors.intercept(service, access, deviation);
     }
 
     public Monitors monitors() {
@@ -130,6 +135,11 @@ public final class EtcdServices {
     /// @param now as of [System#nanoTime]
     public void lookAtAnswers(long now) {
         answers.look(now);
+    }
+
+    /// Ends all streams if this member deviates. To be called every second or so.
+    public void lookForDeviation() {
+        deviation.look();
     }
 
     /// Looks for a leader, for the streams that want a member with one. To be called once in an

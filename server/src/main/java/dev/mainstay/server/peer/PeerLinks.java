@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -44,6 +45,7 @@ public final class PeerLinks implements Peers, Remote {
     private final Executor eventLoop;
     private final Duration requestTimeout;
     private final long diskReserveBytes;
+    private final AtomicInteger fetches = new AtomicInteger();
 
     /// Guarded by `this`.
     private @Nullable ForwardStream forwards;
@@ -153,7 +155,17 @@ public final class PeerLinks implements Peers, Remote {
     public LogPosition fetchCheckpoint(Member leader, Path into)
             throws IOException, InterruptedException {
         var stub = PeerGrpc.newBlockingStub(channels.to(leader.grpcAddress()));
-        return new CheckpointFetch(stub, group, into, diskReserveBytes).run();
+        fetches.incrementAndGet();
+        try {
+            return new CheckpointFetch(stub, group, into, diskReserveBytes).run();
+        } finally {
+            fetches.decrementAndGet();
+        }
+    }
+
+    /// Whether a checkpoint is on its way here.
+    public boolean isFetching() {
+        return fetches.get() > 0;
     }
 
     @Override

@@ -262,6 +262,7 @@ public final class PgPort implements AutoCloseable {
 
     /// Tells idle clients whether this node leads now; others hear it after their statement.
     public void announceRole() {
+        sessions.followRole();
         connections.forEach(Connection::notifyLater);
     }
 

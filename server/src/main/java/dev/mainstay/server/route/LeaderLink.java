@@ -57,10 +57,12 @@ public final class LeaderLink implements AutoCloseable {
     }
 
     /// Asks any member how far it is, as [Progress.Local#await]; [LostException] if it does not
-    /// answer.
-    public Progress progress(Member member, long flushed, long applied) {
+    /// answer in time.
+    public Progress progress(Member member, long flushed, long applied, long millis) {
         return Progress.decode(
-                any(member).ask(Wire.Op.REACH, out -> out.int64(flushed).int64(applied)).in());
+                any(member)
+                        .ask(Wire.Op.REACH, out -> out.int64(flushed).int64(applied), millis)
+                        .in());
     }
 
     /// Asks any member about its sessions; [LostException] if it does not answer in time.

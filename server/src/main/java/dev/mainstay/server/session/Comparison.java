@@ -52,9 +52,6 @@ public final class Comparison implements Feed.Listener {
     /// from before, with questions that were asked then.
     private long knownUpTo;
 
-    /// Volatile: read by all who read.
-    private volatile boolean isWrong;
-
     /// @param deviated what to do once this member is known to hold something else than the others
     public Comparison(Gateway gateway, Runnable deviated) {
         this.gateway = gateway;
@@ -101,15 +98,15 @@ public final class Comparison implements Feed.Listener {
         }
         var own = question <= knownUpTo ? null : ownAnswer(question);
         if (Boolean.TRUE.equals(own)) {
-            isWrong = false;
+            gateway.setDeviant(false);
         } else if (Boolean.FALSE.equals(own)) {
-            isWrong = true;
+            gateway.setDeviant(true);
             knownUpTo = newest();
             LOG.error(
                     "what this member held at log index {} is not what the others held", question);
             deviated.run();
         }
-        if (isWrong && System.nanoTime() - askedNanos > AGAIN_NANOS) {
+        if (gateway.isDeviant() && System.nanoTime() - askedNanos > AGAIN_NANOS) {
             askedNanos = System.nanoTime();
             put(QUESTION, String.valueOf(newest()));
         }
@@ -123,11 +120,6 @@ public final class Comparison implements Feed.Listener {
                 .findFirst()
                 .map(Replica::isSame)
                 .orElse(null);
-    }
-
-    /// Whether this member holds something else than the others, as far as is known. Any thread.
-    public boolean isWrong() {
-        return isWrong;
     }
 
     private long newest() {

@@ -26,6 +26,10 @@ final class MemberCopies {
     private static final long GLANCE_NANOS = 300_000;
     private static final long PATIENCE_NANOS = 500_000_000;
 
+    /// After so long FIRST goes on to the next name: the connection to one that hangs, or is cut
+    /// off, does not break. Well above the time for which the other side holds its answer back.
+    private static final long SILENCE_MILLIS = 1_500;
+
     private final Gateway gateway;
     private final LeaderLink link;
     private final ReentrantLock monitor = new ReentrantLock();
@@ -193,7 +197,7 @@ final class MemberCopies {
             monitor.unlock();
         }
         try {
-            return link.progress(member, flushed, applied);
+            return link.progress(member, flushed, applied, SILENCE_MILLIS);
         } catch (LostException | SqlException _) {
             return Progress.NONE;
         }

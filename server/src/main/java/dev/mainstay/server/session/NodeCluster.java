@@ -3,23 +3,30 @@ package dev.mainstay.server.session;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Members;
 import dev.mainstay.server.gateway.Members.MemberReport;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.session.Cluster;
+import dev.mainstay.sql.txn.Replay;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The cluster as SQL shows it, by what the members say of themselves.
 public final class NodeCluster implements Cluster {
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCluster.class);
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
@@ -71,8 +78,17 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public SortedMap<String, byte[]> askSessions(byte[] question) {
+        return ask(gateway.membership().members(), question);
+    }
+
+    @Override
+    public byte[] askSessions(String member, byte[] question) {
+        return ask(List.of(member(member)), question)
+                .getOrDefault(member, MemberQuestions.NO_ANSWER);
+    }
+
+    private SortedMap<String, byte[]> ask(List<Member> members, byte[] question) {
         try {
-            var members = gateway.membership().members();
             return MemberQuestions.ask(members, way, question, ASK_TIMEOUT);
         } catch (InterruptedException _) {
             throw stopped();
@@ -89,24 +105,31 @@ public final class NodeCluster implements Cluster {
         look();
         try {
             var reports = gateway.members().ask(ASK_TIMEOUT);
+            var up =
+                    reports.stream()
+                            .filter(r -> r.applied() >= 0)
+                            .map(MemberReport::member)
+                            .toList();
+            var told = MemberQuestions.ask(up, way, OwnProgress.question(), ASK_TIMEOUT);
             look();
-            return reports.stream().map(this::node).toList();
+            return reports.stream()
+                    .map(r -> node(r, OwnProgress.decode(told.get(r.member().id().name()))))
+                    .toList();
         } catch (InterruptedException e) {
             throw stopped();
         }
     }
 
-    private Node node(MemberReport report) {
+    private Node node(MemberReport report, @Nullable OwnProgress told) {
         var member = report.member();
-        boolean isUp = report.applied() >= 0;
-        var since = isUp ? past.missingSince(report.applied()) : null;
-        long now = System.currentTimeMillis() * 1_000;
+        long shown = told == null ? report.applied() : told.shown().index();
+        var rounded = shown < 0 ? null : past.lsn(shown);
         return new Node(
                 member.id().name(),
                 report.role(),
                 report.term(),
-                isUp ? past.lsn(report.applied()) : null,
-                since == null ? null : (Long) Math.max(0, now - since),
+                told == null ? rounded : (Long) told.shown().lsn(),
+                shown < 0 ? null : lagMicros(shown),
                 report.lag(),
                 report.version(),
                 new Addresses(
@@ -115,7 +138,58 @@ public final class NodeCluster implements Cluster {
                         member.raftAddress(),
                         member.httpAddress()),
                 !gateway.membership().isReplica(member.id()),
-                sender(member.id()));
+                sender(member.id()),
+                told == null ? null : intake(told));
+    }
+
+    private @Nullable Long lagMicros(long index) {
+        var since = past.missingSince(index);
+        return since == null
+                ? null
+                : (Long) Math.max(0, System.currentTimeMillis() * 1_000 - since);
+    }
+
+    private Intake intake(OwnProgress told) {
+        var applied = told.applied();
+        var flushed = past.lsn(told.flushed());
+        return new Intake(
+                Math.max(applied.lsn(), flushed == null ? 0 : flushed),
+                lagMicros(told.flushed()),
+                told.stalenessMillis(),
+                told.isCopying(),
+                told.format(),
+                new Applied(
+                        applied.index() + 1,
+                        applied.revision(),
+                        applied.lsn(),
+                        Math.max(0, told.committed() - applied.index()),
+                        applied.micros() - EPOCH_MICROS));
+    }
+
+    /// What this member answers to those of [#askBy].
+    ///
+    /// @param isCopying whether it fetches the leader's state
+    /// @param sessions answers what is asked of them
+    public UnaryOperator<byte[]> answers(
+            Replay replay, BooleanSupplier isCopying, UnaryOperator<byte[]> sessions) {
+        return question ->
+                OwnProgress.isAskedFor(question)
+                        ? OwnProgress.of(gateway, replay.position(), isCopying.getAsBoolean())
+                                .encode()
+                        : sessions.apply(question);
+    }
+
+    @Override
+    public int format() {
+        return new FormatGate(gateway).inUse();
+    }
+
+    @Override
+    public @Nullable String leaderAddress() {
+        var leader = gateway.standing().leader();
+        return leader == null
+                ? null
+                : gateway.membership().find(leader).map(Member::sqlAddress).orElse(null);
     }
 
     private @Nullable Sender sender(MemberId member) {
@@ -132,6 +206,34 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public String announce(String address, boolean isReplica) {
+        checkAddress(address, null);
+        change(members -> members.announce(List.of("http://" + address), isReplica));
+        return gateway.membership()
+                .find(gateway.standing().self())
+                .map(Member::grpcAddress)
+                .orElse("HOST:PORT");
+    }
+
+    /// In this order: a machine that comes back with an empty disk has its address again.
+    @Override
+    public String replace(String name, @Nullable String address) {
+        var old = member(name);
+        if (name.equals(self())) {
+            // It would end before it has announced the new one.
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "member \"" + name + "\" cannot replace itself")
+                    .withHint("Connect to another member.");
+        }
+        var next = address == null ? old.raftAddress() : address;
+        checkAddress(next, old);
+        boolean isReplica = gateway.membership().isReplica(old.id());
+        remove(name);
+        return announce(next, isReplica);
+    }
+
+    /// @param leaving whose address will be free
+    private void checkAddress(String address, @Nullable Member leaving) {
         try {
             var host = new URI("http://" + address);
             if (host.getHost() == null || host.getPort() <= 0 || !host.getPath().isEmpty()) {
@@ -145,16 +247,12 @@ public final class NodeCluster implements Cluster {
         }
         boolean isKnown =
                 gateway.members().list().stream()
+                        .filter(known -> leaving == null || known.number() != leaving.id().number())
                         .anyMatch(known -> known.peerUrls().contains("http://" + address));
         if (isKnown) {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT, "a member has the address " + address + " already");
         }
-        change(members -> members.announce(List.of("http://" + address), isReplica));
-        return gateway.membership()
-                .find(gateway.standing().self())
-                .map(Member::grpcAddress)
-                .orElse("HOST:PORT");
     }
 
     @Override
@@ -167,12 +265,12 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public void remove(String name) {
-        change(members -> members.change(null, member(name), CHANGE_TIMEOUT));
+        change(members -> members.change(null, member(name).id(), CHANGE_TIMEOUT));
     }
 
     @Override
     public void promote(String name) {
-        change(members -> members.promote(member(name).number(), CHANGE_TIMEOUT));
+        change(members -> members.promote(member(name).id().number(), CHANGE_TIMEOUT));
     }
 
     private interface Change {
@@ -230,13 +328,35 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public @Nullable String switchOver(@Nullable String target, Duration patience) {
-        var heir = target == null ? null : member(target);
+        return handOver(heir(target), patience);
+    }
+
+    @Override
+    public void beginSwitchOver(@Nullable String target, Duration patience) {
+        var heir = heir(target);
+        Thread.ofVirtual()
+                .name("switchover")
+                .start(() -> {
+                    try {
+                        var _ = handOver(heir, patience);
+                    } catch (SqlException e) {
+                        LOG.warn("{}: {}", e.getMessage(), e.fields().detail());
+                    }
+                });
+    }
+
+    private @Nullable MemberId heir(@Nullable String target) {
+        var heir = target == null ? null : member(target).id();
         if (heir != null && gateway.membership().isReplica(heir)) {
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             "member \"" + heir.name() + "\" cannot lead: it has no vote")
                     .withHint("SELECT ha.promote_member('" + heir.name() + "') gives it one.");
         }
+        return heir;
+    }
+
+    private @Nullable String handOver(@Nullable MemberId heir, Duration patience) {
         try {
             var leader =
                     new Switchover(gateway::standing, gateway.members()::transferLeadership)
@@ -249,15 +369,14 @@ public final class NodeCluster implements Cluster {
         }
     }
 
-    private MemberId member(String name) {
+    private Member member(String name) {
         return gateway.membership().members().stream()
                 .filter(known -> known.id().name().equals(name))
                 .findFirst()
                 .orElseThrow(() ->
                         new SqlException(
                                 SqlState.UNDEFINED_OBJECT,
-                                "member \"" + name + "\" does not exist"))
-                .id();
+                                "member \"" + name + "\" does not exist"));
     }
 
     private static SqlException failed(LogOperationException e, String what) {

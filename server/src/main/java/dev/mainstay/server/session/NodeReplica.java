@@ -1,6 +1,10 @@
 package dev.mainstay.server.session;
 
-import dev.mainstay.consensus.Lost;
+import static dev.mainstay.server.session.Verdicts.answer;
+import static dev.mainstay.server.session.Verdicts.staged;
+import static dev.mainstay.server.session.Verdicts.unavailable;
+import static dev.mainstay.server.session.Verdicts.unknown;
+
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
@@ -21,7 +25,6 @@ import dev.mainstay.sql.txn.Replica;
 import dev.mainstay.sql.txn.TransactionStatus;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
-import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.time.Duration;
@@ -51,9 +54,6 @@ public final class NodeReplica implements Replica {
     private final CommitTimes times = new CommitTimes();
 
     private final LeaderStates leaderStates;
-
-    /// Volatile: set once, after the first readers may have come.
-    private volatile BooleanSupplier isWrong = () -> false;
 
     private final LeaderLink link;
     private final MemberCopies copies;
@@ -188,14 +188,9 @@ public final class NodeReplica implements Replica {
         return times;
     }
 
-    /// From now on nothing is read while `isWrong` holds.
-    public void refuseWhile(BooleanSupplier isWrong) {
-        this.isWrong = isWrong;
-    }
-
     @Override
     public ReadView open() {
-        if (isWrong.getAsBoolean()) {
+        if (gateway.isDeviant()) {
             throw new SqlException(
                             SqlState.CANNOT_CONNECT_NOW, "the database system is in recovery mode")
                     .withDetail("This node did not hold what the others hold, and starts anew.");
@@ -338,34 +333,26 @@ public final class NodeReplica implements Replica {
         awaitFormat();
         var id = effects.id();
         var commands = Proposals.of(effects, gateway.since(), this::newId);
-        stage(commands.subList(0, commands.size() - 1));
+        stage(commands.subList(0, commands.size() - 1), effects);
         long begin = System.nanoTime();
         var decided = new Reply<Outcome>();
-        gateway.write(commands.getLast(), deadline(), decided);
+        gateway.write(commands.getLast(), deadline(effects), decided);
         var outcome = last(decided, id);
         times.add(System.nanoTime() - begin);
         return answer(id, outcome);
     }
 
     /// Sends the parts of a large one side by side, a few at a time: all clients share one queue.
-    private void stage(List<Command> parts) {
+    private void stage(List<Command> parts, Effects effects) {
         var outcomes = new ArrayBlockingQueue<Outcome>(PARTS_IN_FLIGHT);
         int sent = 0;
         int last = parts.size();
         for (int answered = 0; answered < last; answered++) {
             for (; sent < Math.min(last, answered + PARTS_IN_FLIGHT); sent++) {
-                gateway.write(parts.get(sent), deadline(), outcomes::add);
+                gateway.write(parts.get(sent), deadline(effects), outcomes::add);
             }
             staged(take(outcomes::take));
         }
-    }
-
-    private static Answer answer(TxnId id, Outcome outcome) {
-        return switch (outcome) {
-            case Outcome.Applied(_, _, var result) -> answer(id, result.verdict());
-            case Outcome.NotApplied(Lost.Refused refused) -> throw refused(refused.reason());
-            case Outcome.NotApplied(Lost.Unknown _) -> throw unknown(id);
-        };
     }
 
     @Override
@@ -409,76 +396,13 @@ public final class NodeReplica implements Replica {
         }
     }
 
-    /// A part that is lost ends the transaction: without it the commit would fail.
-    private static void staged(Outcome outcome) {
-        boolean isStored =
-                outcome instanceof Outcome.Applied(_, _, var result)
-                        && result.verdict() instanceof Verdict.Done;
-        if (!isStored) {
-            throw outcome instanceof Outcome.NotApplied(Lost.Refused refused)
-                    ? refused(refused.reason())
-                    : unavailable("a part of the transaction was lost");
-        }
-    }
-
-    private static Answer answer(TxnId id, Verdict verdict) {
-        return switch (verdict) {
-            case Verdict.Committed _, Verdict.Done _ -> Answer.COMMITTED;
-            case Verdict.Conflict _ -> Answer.CONFLICT;
-            case Verdict.Failed(Verdict.Failure failure, _)
-                    when failure == Verdict.Failure.REQUEST_TOO_LARGE ->
-                    throw new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED,
-                            "the transaction changes too much at once");
-            case Verdict.Voided _ ->
-                    throw new SqlException(
-                                    SqlState.T_R_SERIALIZATION_FAILURE,
-                                    "could not serialize access because the transaction was given"
-                                            + " up")
-                            .withDetail(
-                                    "Its outcome was asked for, or its node had lost touch with"
-                                            + " the leader.");
-            case Verdict.Expired _ -> throw unknown(id);
-            case Verdict.Failed(Verdict.Failure failure, _)
-                    when failure == Verdict.Failure.PARTS_MISSING
-                            || failure == Verdict.Failure.WRONG_TERM ->
-                    Answer.CONFLICT;
-            case Verdict.Failed _, Verdict.Postponed _, Verdict.Started _ ->
-                    throw new AssertionError("no verdict on a commit: " + verdict);
-        };
-    }
-
-    private static SqlException refused(Lost.Reason reason) {
-        return switch (reason) {
-            case DISK_FULL ->
-                    new SqlException(
-                            SqlState.DISK_FULL, "could not write: no space left on device");
-            case TOO_LARGE ->
-                    new SqlException(
-                            SqlState.PROGRAM_LIMIT_EXCEEDED, "the transaction is too large");
-            case NOT_LEADER, NO_QUORUM, QUEUE_FULL, TIMED_OUT, SHUTTING_DOWN ->
-                    unavailable("the transaction was not carried out: " + reason);
-        };
-    }
-
-    private static SqlException unavailable(String reason) {
-        return new SqlException(
-                        SqlState.CANNOT_CONNECT_NOW,
-                        "the database system has no leader that can be reached")
-                .withDetail(reason);
-    }
-
-    /// Never 40001: whoever tries again might do it twice.
-    private static SqlException unknown(TxnId id) {
-        return new SqlException(
-                        SqlState.TRANSACTION_RESOLUTION_UNKNOWN,
-                        "the outcome of the transaction is not known")
-                .withDetail("Transaction %s may have been committed.".formatted(id))
-                .withHint("SELECT pg_xact_status('%s') tells.".formatted(id));
-    }
-
     private long deadline() {
         return System.nanoTime() + timeoutNanos;
+    }
+
+    private long deadline(Effects effects) {
+        long millis = effects.timeoutMillis();
+        return millis == 0 ? deadline() : System.nanoTime() + Duration.ofMillis(millis).toNanos();
     }
 
     private interface Answers<T> {

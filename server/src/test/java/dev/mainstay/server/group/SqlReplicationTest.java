@@ -1,11 +1,15 @@
 package dev.mainstay.server.group;
 
 import static dev.mainstay.server.group.ThreeMembers.clientOf;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.route.LeaderDesk;
 import dev.mainstay.server.session.Chronicle;
 import dev.mainstay.server.session.CommitTimes;
 import dev.mainstay.server.session.Comparison;
@@ -14,33 +18,46 @@ import dev.mainstay.server.session.NodeReplica;
 import dev.mainstay.server.session.Promises;
 import dev.mainstay.server.session.Vitals;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.session.Cluster;
+import dev.mainstay.sql.setting.StandbyNames;
+import dev.mainstay.sql.txn.Copies;
 import dev.mainstay.sql.txn.EarlyCommits;
 import dev.mainstay.sql.txn.EarlyCommits.Author;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.Replica;
 import dev.mainstay.sql.txn.StoreDatabase;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What SQL sees of a group of three: how new its reads are, and how the members stand.
 class SqlReplicationTest {
+
+    /// A minute's worth, unless there is news.
+    private static final int LOOKS = 3_000;
 
     @TempDir private static Path root;
 
@@ -55,6 +72,43 @@ class SqlReplicationTest {
                 () ->
                         members.running().stream()
                                 .allMatch(member -> member.gateway().newId().isMadeByNode()));
+    }
+
+    @AfterEach
+    void heal() throws Exception {
+        members.settle();
+    }
+
+    /// As a node's SQL does for the others.
+    private static NodeCluster serve(LiveMember member, NodeReplica replica) {
+        var cluster = cluster(member);
+        var answers = cluster.answers(replica.replay(), () -> false, _ -> new byte[1]);
+        member.desk()
+                .open(
+                        new LeaderDesk.Service(
+                                new StoreDatabase(replica).locks(),
+                                question -> question,
+                                () -> {},
+                                () -> member.store().position().revision(),
+                                replica::progress,
+                                answers,
+                                () -> replica.open(Recency.STRICT)));
+        cluster.askBy((other, question) ->
+                other.id().equals(member.id())
+                        ? answers.apply(question)
+                        : member.leader().sessions(other, question, 1_000));
+        return cluster;
+    }
+
+    /// By the members' ids.
+    private static Map<MemberId, NodeReplica> serveAll() throws IOException {
+        var replicas = new HashMap<MemberId, NodeReplica>();
+        for (var member : members.running()) {
+            var replica = replica(member, Client.PATIENCE);
+            serve(member, replica);
+            replicas.put(member.id(), replica);
+        }
+        return replicas;
     }
 
     @AfterAll
@@ -130,11 +184,11 @@ class SqlReplicationTest {
                     var asked = Thread.startVirtualThread(() -> ask(comparisons.getFirst()));
                     while (asked.isAlive()) {
                         comparisons.forEach(Comparison::look);
-                        seen.add(comparisons.stream().anyMatch(Comparison::isWrong));
+                        seen.add(wrong.gateway().isDeviant());
                     }
                     return seen.contains(true)
                             && comparisons.getFirst().ask(Duration.ZERO).size() == 3
-                            && comparisons.stream().noneMatch(Comparison::isWrong)
+                            && members.running().stream().noneMatch(m -> m.gateway().isDeviant())
                             && wrong.store().openReadView().setting("stray") == null;
                 });
     }
@@ -202,7 +256,7 @@ class SqlReplicationTest {
                 transaction.expectAbsent(row(number));
                 transaction.put(row(number), new byte[] {1});
                 long id = transaction.id();
-                database.commit(transaction, session, new Author("postgres", "postgres", 1));
+                database.commit(transaction, session, new Author("postgres", "postgres", 1), 0);
                 if (session.isUnderWay()) {
                     promised.add(id);
                 }
@@ -274,5 +328,145 @@ class SqlReplicationTest {
                     return chronicle.all().stream()
                             .anyMatch(event -> event.detail().equals("work_mem = 64MB"));
                 });
+    }
+
+    private static void assertFails(SqlState state, ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .isInstanceOfSatisfying(
+                        SqlException.class, e -> assertThat(e.state()).isEqualTo(state));
+    }
+
+    @Test
+    void whatCannotBeDoneToMembers_isRefusedAtOnce_andChangesNothing() throws Exception {
+        var all = members.running();
+        var cluster = cluster(all.get(0));
+        var other = all.get(1).id().name();
+
+        assertFails(
+                SqlState.UNDEFINED_OBJECT, () -> cluster.beginSwitchOver("typo", Client.PATIENCE));
+        assertFails(SqlState.INVALID_PARAMETER_VALUE, () -> cluster.replace(other, "garbage"));
+        assertFails(
+                SqlState.DUPLICATE_OBJECT,
+                () -> cluster.replace(other, all.get(2).member().raftAddress()));
+        assertFails(
+                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                () -> cluster.replace(cluster.self(), null));
+
+        assertThat(all.get(0).gateway().membership().voters()).hasSize(3);
+    }
+
+    /// Whether a commit would return after it has looked so often.
+    private static boolean isCopied(
+            NodeReplica replica, String names, boolean isApplied, int looks) {
+        var named = StandbyNames.parse(names);
+        var left = new AtomicInteger(looks);
+        return replica.awaitCopies(
+                new Copies(named.isAny(), named.count(), named::priority, isApplied),
+                () -> left.decrementAndGet() > 0);
+    }
+
+    @Test
+    void s5_commitsWaitForThoseThatAreNamed_andGoOnToTheNextThatAnswers() throws Exception {
+        var replicas = serveAll();
+        var leader = members.awaitLeader();
+        var away = members.followersOf(leader).get(0);
+        var near = members.followersOf(leader).get(1);
+        var own = requireNonNull(replicas.get(leader.id()));
+        var both = " (%s, %s)".formatted(away.id().name(), near.id().name());
+        members.isolate(away);
+        clientOf(leader).put(Client.newKey(), "value");
+
+        assertThat(isCopied(own, "", true, LOOKS)).isTrue();
+        assertThat(isCopied(own, "ANY 1" + both, true, LOOKS)).isTrue();
+        assertThat(isCopied(own, "FIRST 1" + both, false, LOOKS)).isTrue();
+        assertThat(isCopied(own, "ANY 2" + both, false, 3)).isFalse();
+        assertThat(isCopied(own, away.id().name(), false, 3)).isFalse();
+
+        members.settle();
+        var next = requireNonNull(replicas.get(members.awaitLeader().id()));
+        assertThat(isCopied(next, "FIRST 2 (*)", true, LOOKS)).isTrue();
+    }
+
+    @Test
+    void aFollowerWhoseQueriesArePaused_hasFlushed_whatItDoesNotShow() throws Exception {
+        var replicas = serveAll();
+        var leader = members.awaitLeader();
+        var follower = members.followersOf(leader).getFirst();
+        var name = follower.id().name();
+        var own = requireNonNull(replicas.get(leader.id()));
+        var replay = requireNonNull(replicas.get(follower.id())).replay();
+        var cluster = serve(leader, own);
+        replay.pause();
+        try {
+            clientOf(leader).put(Client.newKey(), "value");
+            long written = own.lsn();
+
+            assertThat(isCopied(own, name, false, LOOKS)).isTrue();
+            assertThat(isCopied(own, name, true, 3)).isFalse();
+            Await.until(
+                    "the leader tells both",
+                    () ->
+                            cluster.nodes().stream()
+                                    .anyMatch(node ->
+                                            node.name().equals(name)
+                                                    && node.intake() != null
+                                                    && node.intake().flushedLsn() >= written
+                                                    && node.lsn() != null
+                                                    && node.lsn() < written));
+        } finally {
+            replay.resume();
+        }
+        assertThat(isCopied(own, name, true, LOOKS)).isTrue();
+    }
+
+    @Test
+    void aFollowerThatIsTooOld_failsOrReadsWhatTheLeaderHas_asItIsTold() throws Exception {
+        serveAll();
+        var leader = members.awaitLeader();
+        var follower = members.followersOf(leader).getFirst();
+        clientOf(leader).put(Client.newKey(), "value");
+        long written = leader.store().position().lsn();
+        // No proof is as young as 0 ms.
+        var error = new Recency(Recency.Mode.BOUNDED, 0, Recency.WhenStale.ERROR, 0);
+        var elsewhere = new Recency(Recency.Mode.BOUNDED, 0, Recency.WhenStale.LEADER, 0);
+
+        assertFails(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, () -> seen(follower, error));
+        try (var view = replica(follower, Client.PATIENCE).open(elsewhere)) {
+            assertThat(view.position().lsn()).isGreaterThanOrEqualTo(written);
+            assertThatThrownBy(view::history).hasMessage("not a state of this node");
+        }
+    }
+
+    @Test
+    void aLeaderThatIsCutOff_knowsNoOutcome_andRefusesStrictReads() throws Exception {
+        var unknown = new ArrayList<SqlException>();
+        // On a busy machine it may step down before the commit is in its log.
+        for (byte number = 10; unknown.isEmpty(); number++) {
+            members.settle();
+            var old = members.awaitLeader();
+            var replica = replica(old, Duration.ofHours(1));
+            Await.until(
+                    "all can read what SQL writes",
+                    () -> {
+                        members.running()
+                                .forEach(member -> new FormatGate(member.gateway()).look());
+                        return new FormatGate(old.gateway()).isOpen();
+                    });
+            var id = new TxnId(0, replica.newId());
+            List<Write> writes = List.of(new Write.Put(Key.wrap(row(number)), new byte[] {1}));
+            var effects = new Replica.Effects(id, 0, 0, writes, List.of(), List.of(), null, 200);
+            members.isolate(old);
+
+            var failure = catchThrowableOfType(SqlException.class, () -> replica.commit(effects));
+
+            assertFails(
+                    SqlState.CANNOT_CONNECT_NOW,
+                    () -> replica(old, Duration.ofMillis(100)).open(Recency.STRICT));
+            if (failure.state() != SqlState.CANNOT_CONNECT_NOW) {
+                assertThat(failure.state()).isEqualTo(SqlState.TRANSACTION_RESOLUTION_UNKNOWN);
+                assertThat(failure.fields().detail()).contains(" " + id.low() + " ");
+                unknown.add(failure);
+            }
+        }
     }
 }

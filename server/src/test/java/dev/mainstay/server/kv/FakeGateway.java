@@ -71,6 +71,7 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
     volatile boolean hasLeader = true;
     volatile boolean isLeader = true;
     volatile boolean isDiskFull;
+    private volatile boolean isDeviant;
 
     /// Whether a key must be read from disk, for which the event loop must not wait.
     volatile boolean isOnDisk;
@@ -79,6 +80,9 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
 
     /// That of the last write or strict read.
     volatile long deadline;
+
+    /// What arrives while a strict read waits.
+    volatile Runnable catchingUp = () -> {};
 
     final AtomicInteger readIndexes = new AtomicInteger();
     final AtomicInteger entries = new AtomicInteger();
@@ -181,6 +185,7 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
     public void whenStrict(long until, Consumer<Readiness> ready) {
         deadline = until;
         readIndexes.incrementAndGet();
+        catchingUp.run();
         eventLoop.execute(() -> ready.accept(readiness));
     }
 
@@ -293,6 +298,16 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
     @Override
     public FakeMembers members() {
         return members;
+    }
+
+    @Override
+    public boolean isDeviant() {
+        return isDeviant;
+    }
+
+    @Override
+    public void setDeviant(boolean isDeviant) {
+        this.isDeviant = isDeviant;
     }
 
     @Override

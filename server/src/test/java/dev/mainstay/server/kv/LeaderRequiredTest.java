@@ -9,10 +9,18 @@ import dev.mainstay.client.proto.LeaderResponse;
 import dev.mainstay.client.proto.LeaseGrpc;
 import dev.mainstay.client.proto.LeaseKeepAliveRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveResponse;
+import dev.mainstay.client.proto.RangeRequest;
+import dev.mainstay.client.proto.StatusRequest;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +67,68 @@ class LeaderRequiredTest {
         assertThat(observed.end.get(60, TimeUnit.SECONDS))
                 .isEqualTo("UNAVAILABLE etcdserver: no leader");
         assertThat(patient.end).isNotDone();
+    }
+
+    @Test
+    void aMemberThatDeviates_servesOperatorsOnly() throws Exception {
+        etcd.grant(77);
+        var kept = new Stream<LeaseKeepAliveResponse>();
+        LeaseGrpc.newStub(etcd.channel)
+                .leaseKeepAlive(kept)
+                .onNext(LeaseKeepAliveRequest.newBuilder().setID(77).build());
+        kept.answers.acquire();
+
+        etcd.gateway.setDeviant(true);
+        etcd.services.lookForDeviation();
+
+        assertThat(EtcdFixture.error(() -> etcd.get("a"))).startsWith("14 this member did not");
+        assertThat(kept.end.get(60, TimeUnit.SECONDS)).startsWith("UNAVAILABLE this member");
+        assertThat(etcd.maintenance().status(StatusRequest.getDefaultInstance()).hasHeader())
+                .isTrue();
+        etcd.gateway.setDeviant(false);
+        assertThat(etcd.get("a").getCount()).isZero();
+    }
+
+    private long countAfter(String lsn) {
+        var wish = new Metadata();
+        wish.put(Metadata.Key.of("x-min-lsn", Metadata.ASCII_STRING_MARSHALLER), lsn);
+        return etcd.kv()
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(wish))
+                .range(RangeRequest.newBuilder().setKey(bytes("a")).setSerializable(true).build())
+                .getCount();
+    }
+
+    @Test
+    void aCallWithAPosition_waitsUntilThatIsShown() {
+        assertThat(countAfter("0/0")).isZero();
+        assertThat(EtcdFixture.error(() -> countAfter("soon"))).startsWith("3 x-min-lsn must");
+        assertThat(EtcdFixture.error(() -> countAfter("0/1")))
+                .startsWith("11 x-min-lsn is a future");
+
+        etcd.gateway.catchingUp = this::putA;
+
+        assertThat(countAfter("0/1")).isOne();
+    }
+
+    private void putA() {
+        var gateway = etcd.gateway;
+        var now = gateway.store().position();
+        var put =
+                List.<Write>of(new Write.Put(Key.wrap(new byte[] {Keyspace.KV, 'a'}), new byte[1]));
+        var done = new CompletableFuture<Outcome>();
+        gateway.write(
+                new Command.Commit(
+                        gateway.newId(),
+                        gateway.since(),
+                        now.revision(),
+                        0,
+                        0,
+                        put,
+                        List.of(),
+                        List.of()),
+                System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
+                done::complete);
+        done.join();
     }
 
     private static final class Stream<A> implements StreamObserver<A> {

@@ -202,6 +202,8 @@ class CommitWaitTest {
             assertThat(answer(session, whoFeeds)).isEqualTo("102 3 t");
             answer(session, "ALTER SYSTEM SET synchronous_standby_names = 'FIRST 1 (n3, n2)'");
             assertThat(answer(session, states)).isEqualTo("n2 potential, n3 sync");
+            answer(session, "ALTER SYSTEM SET synchronous_standby_names = '*'");
+            assertThat(answer(session, states)).isEqualTo("n2 sync, n3 potential");
             answer(session, "ALTER SYSTEM SET synchronous_standby_names = 'ANY 1 (n3, n2)'");
             assertThat(answer(session, states)).isEqualTo("n2 quorum, n3 quorum");
         }

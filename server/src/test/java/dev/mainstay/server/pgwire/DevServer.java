@@ -6,6 +6,7 @@ import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /// One node without a cluster: the SQL port over a database in memory, for trying clients.
 public final class DevServer {
@@ -34,9 +35,11 @@ public final class DevServer {
 
     private static Sessions sessions(MemoryReplica replica, int limit, List<String> followers) {
         var database = replica.newDatabase();
-        var engine = new SqlEngine(database, new OneNode(replica, followers));
+        var made = new CompletableFuture<Sessions>();
+        var engine = new SqlEngine(database, new OneNode(replica, followers, made::join));
         replica.setCounting(engine::count);
-        return new Sessions(database, new CatalogStore(), engine, 0, limit);
+        made.complete(new Sessions(database, new CatalogStore(), engine, 0, limit));
+        return made.join();
     }
 
     public static void main(String[] arguments) throws Exception {

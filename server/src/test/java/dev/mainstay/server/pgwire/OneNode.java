@@ -1,18 +1,22 @@
 package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.function.session.Cluster;
+import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster of the one node that a [MemoryReplica] is.
 ///
 /// @param followers names of others that are said to be there
-record OneNode(MemoryReplica replica, List<String> followers) implements Cluster {
+/// @param sessions which answer for each of them
+record OneNode(MemoryReplica replica, List<String> followers, Supplier<Sessions> sessions)
+        implements Cluster {
 
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
@@ -30,10 +34,23 @@ record OneNode(MemoryReplica replica, List<String> followers) implements Cluster
         var addresses = new Addresses("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3", "127.0.0.1:4");
         long lsn = position().lsn();
         var nodes = new ArrayList<Node>();
-        nodes.add(new Node(self(), role, 1, lsn, null, 0, "test", addresses, true, null));
+        nodes.add(new Node(self(), role, 1, lsn, null, 0, "test", addresses, true, null, null));
+        var intake = new Intake(lsn + 1, null, 7, false, 3, new Applied(1, 2, lsn, 0, 0));
         for (var name : followers) {
             var sender = new Sender(100 + nodes.size(), position().micros());
-            nodes.add(new Node(name, "follower", 1, lsn, null, 0, "test", addresses, true, sender));
+            nodes.add(
+                    new Node(
+                            name,
+                            "follower",
+                            1,
+                            lsn,
+                            null,
+                            0,
+                            "test",
+                            addresses,
+                            true,
+                            sender,
+                            intake));
         }
         return nodes;
     }
@@ -47,6 +64,31 @@ record OneNode(MemoryReplica replica, List<String> followers) implements Cluster
     public @Nullable String switchOver(@Nullable String target, Duration patience) {
         replica.setStandby(target != null && !target.equals(self()));
         return target == null ? self() : target;
+    }
+
+    @Override
+    public void beginSwitchOver(@Nullable String target, Duration patience) {
+        var _ = switchOver(target, patience);
+    }
+
+    @Override
+    public String leaderAddress() {
+        return "127.0.0.1:1";
+    }
+
+    @Override
+    public int format() {
+        return 2;
+    }
+
+    @Override
+    public byte[] askSessions(String member, byte[] question) {
+        return sessions.get().tell(question);
+    }
+
+    @Override
+    public String replace(String name, @Nullable String address) {
+        throw new AssertionError("the only one");
     }
 
     @Override

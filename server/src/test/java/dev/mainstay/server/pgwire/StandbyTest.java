@@ -492,4 +492,157 @@ class StandbyTest {
             assertThat(last).startsWith("57P01 ");
         }
     }
+
+    @Test
+    void revisionsAndPositions_areConverted() throws SQLException {
+        answer("INSERT INTO kv VALUES ('a', '1')");
+        var first = answer("SELECT pg_current_wal_lsn()");
+        var revision = answer("SELECT mod_revision FROM kv");
+        answer("INSERT INTO kv VALUES ('b', '2')");
+
+        assertThat(answer("SELECT ha.lsn_of_revision(" + revision + ")")).isEqualTo(first);
+        assertThat(answer("SELECT ha.revision_of_lsn('" + first + "')")).isEqualTo(revision);
+        assertThat(answer("SELECT ha.revision_of_lsn('" + first + "'::pg_lsn - 1) + 1"))
+                .isEqualTo(revision);
+        assertThat(
+                        answer(
+                                "SELECT ha.revision_of_lsn(pg_current_wal_lsn()) ="
+                                        + " max(mod_revision) FROM kv"))
+                .isEqualTo("t");
+        assertThat(answer("SELECT ha.revision_of_lsn(ha.lsn_of_revision(1))")).isEqualTo("1");
+        assertThat(answer("SELECT ha.lsn_of_revision(999)"))
+                .isEqualTo("22023 revision 999 does not exist");
+        assertThat(answer("SELECT ha.revision_of_lsn('FFFFFFFF/0')")).startsWith("22023 ");
+    }
+
+    @Test
+    void thePositionOfACommit_comesWithIt_toThoseWhoAsk() throws Exception {
+        answer("CREATE TABLE t (a int)");
+        try (var client = new RawClient(server.port(), "postgres")) {
+            assertThat(client.run("Q insert into t values (1)")).doesNotContain("lsn");
+            client.run("Q set ha.report_commit_lsn = on");
+            client.run("Q set synchronous_commit = off");
+
+            assertThat(client.run("Q insert into t values (2)"))
+                    .endsWith(
+                            " ha.last_commit_lsn=%s Ready(I)"
+                                    .formatted(answer("SELECT pg_current_wal_lsn()")));
+        }
+    }
+
+    @Test
+    void theChaptersSettings_sayWhatIsTrueHere() throws SQLException {
+        assertThat(answer("SHOW max_standby_streaming_delay")).isEqualTo("-1");
+        assertThat(answer("SHOW idle_replication_slot_timeout")).isEqualTo("0");
+        assertThat(answer("SHOW synchronized_standby_slots")).isEmpty();
+        assertThat(answer("SHOW sync_replication_slots")).isEqualTo("off");
+        assertThat(answer("SHOW primary_conninfo")).isEmpty();
+        assertThat(
+                        answer(
+                                "SELECT extra_desc FROM pg_settings WHERE name ="
+                                        + " 'recovery_min_apply_delay'"))
+                .isEqualTo("Has no effect in Mainstay.");
+        assertThat(answer("ALTER SYSTEM SET recovery_min_apply_delay = '1h'")).startsWith("0A000 ");
+        assertThat(answer("ALTER ROLE postgres SET recovery_min_apply_delay = '1h'"))
+                .startsWith("55P02 ");
+        assertThat(answer("SET ha.max_snapshot_age = 1")).startsWith("42602 ");
+        assertThat(answer("ALTER ROLE postgres SET ha.max_snapshot_age = 1")).startsWith("42602 ");
+        assertThat(answer("ALTER SYSTEM SET ha.allow_voter_pause = off")).isEmpty();
+
+        replica.setStandby(true);
+
+        assertThat(answer("SHOW primary_conninfo")).isEqualTo("host=127.0.0.1 port=1");
+        assertThat(answer("SELECT pg_wal_replay_pause()"))
+                .isEqualTo("55000 recovery cannot be paused on a member that votes");
+    }
+
+    @Test
+    void aRole_cannotLowerItsOwnLeastDurability() throws SQLException {
+        answer("CREATE ROLE r");
+        answer("ALTER ROLE r SET ha.min_synchronous_commit = on");
+        answer("SET SESSION AUTHORIZATION r");
+
+        assertThat(answer("ALTER ROLE r SET work_mem = '1MB'")).isEmpty();
+        assertThat(answer("ALTER ROLE r SET ha.min_synchronous_commit = off")).startsWith("42501 ");
+        assertThat(answer("ALTER ROLE r RESET ha.min_synchronous_commit")).startsWith("42501 ");
+        assertThat(answer("ALTER ROLE r RESET ALL")).isEmpty();
+        assertThat(answer("SELECT setconfig FROM pg_db_role_setting"))
+                .isEqualTo("{ha.min_synchronous_commit=on}");
+    }
+
+    @Test
+    void whoWantsTheLeaderOnly_isSentAway_whenItsNodeLeadsNoLonger() throws Exception {
+        answer("ALTER DATABASE postgres SET ha.on_demote = terminate");
+        try (var ended = new RawClient(server.port(), "postgres");
+                var routed = connect()) {
+            answer(routed, "SET ha.route = leader");
+            replica.setStandby(true);
+            try (var late = connect()) {
+                server.announceRole();
+
+                var last = ended.next();
+                assertThat(last.startsWith("in_hot_standby") ? ended.next() : last)
+                        .contains("57P01");
+                for (var kept : List.of(session, routed, late)) {
+                    assertThat(answer(kept, "SHOW hot_standby")).isEqualTo("on");
+                }
+            }
+        }
+    }
+
+    @Test
+    void howLongANodeThatStopsWaits_isSetForAll() throws Exception {
+        var sessions = DevServer.sessions(5);
+        assertThat(sessions.drainTimeout()).hasSeconds(8);
+        try (var port = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
+                var other = connect(port)) {
+            assertThat(answer(other, "ALTER SYSTEM SET ha.drain_timeout = '30s'")).isEmpty();
+
+            assertThat(sessions.drainTimeout()).hasSeconds(30);
+        }
+    }
+
+    @Test
+    void membersTell_howFarTheyAre() throws Exception {
+        try (var two = DevServer.open(0, new MemoryReplica(), "n2");
+                var other = connect(two)) {
+            assertThat(answer(other, "SELECT flush_lsn - replay_lsn FROM pg_stat_replication"))
+                    .isEqualTo("1");
+            assertThat(answer(other, "SELECT max(staleness_ms) FROM ha.members")).isEqualTo("7");
+            assertThat(answer(other, "SELECT u::text FROM ha.upgrade_status u WHERE name = 'n2'"))
+                    .isEqualTo("(n2,test,3,2)");
+            assertThat(answer(other, "SELECT max(revision) FROM ha.apply_stats")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void sessionsAreStopped_byThoseWhoMay() throws SQLException {
+        answer("CREATE ROLE r");
+        answer("CREATE ROLE victim LOGIN");
+        var source = new PGSimpleDataSource();
+        source.setUrl(
+                "jdbc:postgresql://127.0.0.1:%d/postgres?user=victim".formatted(server.port()));
+        try (var victim = source.getConnection();
+                var other = connect()) {
+            var pid = answer(victim, "SELECT pg_backend_pid()");
+            answer(other, "SET ROLE r");
+            assertThat(answer(other, "SELECT pg_terminate_backend(" + pid + ")"))
+                    .startsWith("42501 must be a member");
+            assertThat(answer(other, "SELECT ha.cancel('n1', " + pid + ")")).startsWith("42501 ");
+            answer("GRANT pg_signal_backend TO r");
+            assertThat(
+                            answer(
+                                    other,
+                                    "SELECT pg_cancel_backend("
+                                            + answer("SELECT pg_backend_pid()")
+                                            + ")"))
+                    .isEqualTo("42501 must be a superuser to cancel superuser query");
+            assertThat(answer(other, "SELECT ha.cancel('n1', -1)")).isEqualTo("f");
+            assertThat(answer(victim, "SELECT ha.cancel('n1', pg_backend_pid()), pg_sleep(60)"))
+                    .startsWith("57014 ");
+
+            assertThat(answer(other, "SELECT ha.terminate('n1', " + pid + ")")).isEqualTo("t");
+            assertThat(answer(victim, "SELECT 1")).startsWith("57P01 ");
+        }
+    }
 }

@@ -141,6 +141,8 @@ public sealed interface SessionStmt extends Statement {
 
     record CheckPointStmt() implements SessionStmt {}
 
+    record LoadStmt(String filename) implements SessionStmt {}
+
     /// WAIT FOR LSN, which PostgreSQL has since version 19.
     record WaitStmt(String lsn, List<DefElem> options) implements SessionStmt {}
 

@@ -28,6 +28,7 @@ final class ClusterRelations {
                         new Shown("priority", Oids.INT4),
                         new Shown("is_member", Oids.BOOL),
                         new Shown("is_reachable", Oids.BOOL)));
+        all.addAll(intake());
         all.add(ofMembers(7, "activity", "pg_stat_activity", catalog));
         all.add(ofMembers(8, "locks", "pg_locks", catalog));
         return all;
@@ -63,7 +64,8 @@ final class ClusterRelations {
                         text("sql_address"),
                         text("grpc_address"),
                         text("raft_address"),
-                        text("http_address")),
+                        text("http_address"),
+                        new Shown("staleness_ms", Oids.INT8)),
                 relation(1, "topology", text("name"), text("upstream"), text("role")),
                 relation(
                         2,
@@ -75,6 +77,26 @@ final class ClusterRelations {
                         new Shown("failures_survived", Oids.INT4),
                         text("leader"),
                         text("detail")));
+    }
+
+    private static List<Relation> intake() {
+        return List.of(
+                relation(
+                        10,
+                        "upgrade_status",
+                        text("name"),
+                        text("version"),
+                        new Shown("newest_format", Oids.INT4),
+                        new Shown("cluster_format", Oids.INT4)),
+                relation(
+                        11,
+                        "apply_stats",
+                        text("name"),
+                        new Shown("entries", Oids.INT8),
+                        new Shown("revision", Oids.INT8),
+                        new Shown("bytes", Oids.INT8),
+                        new Shown("entries_waiting", Oids.INT8),
+                        moment("last_commit")));
     }
 
     private static List<Relation> past() {

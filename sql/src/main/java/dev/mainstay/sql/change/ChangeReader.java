@@ -100,7 +100,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         }
     }
 
-    private static String shown(long lsn) {
+    static String shown(long lsn) {
         return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
     }
 

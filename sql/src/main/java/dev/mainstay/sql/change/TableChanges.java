@@ -23,6 +23,16 @@ public final class TableChanges {
     public ChangeHistory of(Env env) {
         return new ChangeHistory() {
             @Override
+            public long lsnOf(long revision) {
+                return Revisions.lsnOf(database, revision);
+            }
+
+            @Override
+            public long revisionOf(long lsn) {
+                return Revisions.revisionOf(database, lsn);
+            }
+
+            @Override
             public Iterator<@Nullable Object> read(Request request) {
                 return new ChangeReader(TableChanges.this, env, request);
             }

@@ -16,6 +16,8 @@ import dev.mainstay.sql.catalog.Membership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.setting.Setting;
+import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.Settings;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -296,6 +298,27 @@ final class Roles {
         set(database, oid, statement.setstmt());
     }
 
+    private boolean mayReset(String name) {
+        var setting = SettingList.find(name);
+        return ddl.permissions().isSuperuser()
+                || setting == null
+                || setting.context() == Setting.Context.USER;
+    }
+
+    /// Else a role could begin its sessions with what it may not SET. What was stored once can
+    /// always be taken back by a superuser.
+    private void checkSettable(String name, VariableSetStmt set) {
+        boolean isSuperuser = ddl.permissions().isSuperuser();
+        boolean isReset =
+                switch (set.kind()) {
+                    case RESET, DEFAULT, RESET_ALL -> true;
+                    case VALUE, CURRENT, MULTI -> false;
+                };
+        if (!isSuperuser || !(isReset || name.equalsIgnoreCase(SystemSettings.STANDBY_NAMES))) {
+            Settings.checkSettable(name, isSuperuser);
+        }
+    }
+
     void set(int database, int role, VariableSetStmt set) {
         var values = new LinkedHashMap<String, String>();
         RoleSettings known = null;
@@ -306,8 +329,11 @@ final class Roles {
             }
         }
         var name = set.name();
+        if (name != null && database != RoleSettings.SYSTEM) {
+            checkSettable(name, set);
+        }
         switch (set.kind()) {
-            case RESET_ALL -> values.clear();
+            case RESET_ALL -> values.keySet().removeIf(this::mayReset);
             case RESET, DEFAULT -> values.remove(String.valueOf(name));
             case VALUE -> {
                 var value = Databases.value(set);

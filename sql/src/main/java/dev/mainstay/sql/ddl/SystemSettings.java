@@ -12,7 +12,7 @@ import dev.mainstay.sql.setting.StandbyNames;
 /// ALTER SYSTEM: what holds for all sessions of all nodes, unless they say otherwise themselves.
 final class SystemSettings {
 
-    private static final String STANDBY_NAMES = "synchronous_standby_names";
+    static final String STANDBY_NAMES = "synchronous_standby_names";
 
     private final Ddl ddl;
 
@@ -57,12 +57,13 @@ final class SystemSettings {
         }
     }
 
-    /// Of those that a node reads from its own options only the ones that commits look at.
+    /// Of those that a node reads from its own options only this product's, and the one that
+    /// commits look at.
     private static void checkChangeable(Setting setting, String name) {
         switch (setting.context()) {
             case USER, SUPERUSER -> {}
             case SIGHUP -> {
-                if (!setting.name().equals(STANDBY_NAMES)) {
+                if (!setting.name().equals(STANDBY_NAMES) && !setting.name().startsWith("ha.")) {
                     throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
                 }
             }

@@ -8,9 +8,9 @@ import dev.mainstay.sql.ast.PreparableStmt.WithClause;
 import dev.mainstay.sql.ast.RoleStmt.ReassignOwnedStmt;
 import dev.mainstay.sql.ast.SessionStmt.CheckPointStmt;
 import dev.mainstay.sql.ast.SessionStmt.ListenStmt;
+import dev.mainstay.sql.ast.SessionStmt.LoadStmt;
 import dev.mainstay.sql.ast.SessionStmt.UnlistenStmt;
 import dev.mainstay.sql.ast.Statement;
-import dev.mainstay.sql.ast.Statement.UnsupportedStmt;
 import dev.mainstay.sql.ast.TableStmt.CreateSeqStmt;
 import dev.mainstay.sql.ast.TableStmt.CreateTableAsStmt;
 import org.jspecify.annotations.Nullable;
@@ -90,8 +90,7 @@ final class Statements {
             }
             case LOAD -> {
                 t.skip();
-                t.expect(SCONST);
-                yield new UnsupportedStmt("LOAD");
+                yield new LoadStmt(t.expect(SCONST));
             }
             case SECURITY -> {
                 t.skip();

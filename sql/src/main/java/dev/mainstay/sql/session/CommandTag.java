@@ -153,6 +153,7 @@ final class CommandTag {
             case SessionStmt.DiscardStmt discard -> "DISCARD " + discard.target();
             case SessionStmt.ConstraintsSetStmt _ -> "SET CONSTRAINTS";
             case SessionStmt.CheckPointStmt _ -> "CHECKPOINT";
+            case SessionStmt.LoadStmt _ -> "LOAD";
             case SessionStmt.WaitStmt _ -> "WAIT";
             case SessionStmt.ReindexStmt _ -> "REINDEX";
             case SessionStmt.ClusterStmt _ -> "CLUSTER";

@@ -40,7 +40,9 @@ final class CommitWait {
 
     /// Who commits without waiting for the majority; null if the transaction that ends now does.
     EarlyCommits.@Nullable Author hasty() {
+        // Only what a majority has has a position.
         return context.settings.get("synchronous_commit").equals("off")
+                        && !context.settings.isOn("ha.report_commit_lsn")
                 ? new EarlyCommits.Author(
                         context.login.database(), context.state.sessionUser(), context.processId)
                 : null;

@@ -73,6 +73,7 @@ final class Context {
         this.inbox = new Inbox(client::notifyLater);
         Present present = this::transaction;
         env.offer(List.of(state, node, locks, listening, new SessionViews(this), present));
+        env.offer(List.of(new SessionSignals(this)));
         env.offer(node.engine().services(env));
     }
 

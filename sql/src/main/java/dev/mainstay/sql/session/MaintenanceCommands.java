@@ -132,4 +132,12 @@ final class MaintenanceCommands {
         throw new SqlException(
                 SqlState.UNDEFINED_OBJECT, "constraint \"" + name.relname() + "\" does not exist");
     }
+
+    /// There are no libraries: PL/pgSQL is built in.
+    Running load(String library) {
+        if (!library.equals("plpgsql") && !library.equals("$libdir/plpgsql")) {
+            context.warn(SqlState.WARNING, "LOAD has no effect: \"" + library + "\" is not loaded");
+        }
+        return Running.done("LOAD");
+    }
 }

@@ -172,9 +172,15 @@ final class SessionState implements Backend, Settings.Session {
             case "transaction_read_only" -> onOff(context.block.modes().isReadOnly());
             case "transaction_deferrable" -> onOff(context.block.modes().isDeferrable());
             case "seed" -> "unavailable";
+            case "primary_conninfo" -> primary();
             case "ha.last_commit_lsn" -> LogPosition.show(context.block.committedLsn());
             default -> null;
         };
+    }
+
+    private String primary() {
+        var leader = isStandby() ? context.env.service(Cluster.class).leaderAddress() : null;
+        return leader == null ? "" : Cluster.Addresses.connectionText(leader);
     }
 
     @Override

@@ -93,14 +93,17 @@ final class SessionViews implements ServerRows {
     }
 
     /// What other members ask of this one's sessions.
-    static byte[] tell(Sessions sessions, byte[] relation) {
-        var name = new String(relation, StandardCharsets.UTF_8);
-        return MemberRows.encode(
-                switch (name) {
-                    case "pg_stat_activity" -> activities(sessions);
-                    case "pg_locks" -> new LockView(sessions, 0).rows();
-                    default -> List.of();
-                });
+    static byte[] tell(Sessions sessions, byte[] question) {
+        return MemberRows.encode(answer(sessions, new String(question, StandardCharsets.UTF_8)));
+    }
+
+    /// No rows for a question that is not known here.
+    static List<Map<String, @Nullable Object>> answer(Sessions sessions, String question) {
+        return switch (question) {
+            case "pg_stat_activity" -> activities(sessions);
+            case "pg_locks" -> new LockView(sessions, 0).rows();
+            default -> SessionSignals.obey(sessions, question);
+        };
     }
 
     /// The rows of all members. One that does not answer has a row without anything else.

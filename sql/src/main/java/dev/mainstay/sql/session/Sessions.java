@@ -6,11 +6,15 @@ import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.session.Backends;
+import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.setting.Settings;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction.Isolation;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -148,6 +152,27 @@ public final class Sessions implements Backends, AutoCloseable {
         } catch (SqlException _) {
             // Nobody leads yet: the next time.
         }
+    }
+
+    /// To be called by one thread, when this node has begun or ceased to lead.
+    public void followRole() {
+        boolean leads = !database.isStandby();
+        open.values().forEach(session -> session.followRole(leads));
+    }
+
+    /// How long open transactions may go on when this node stops.
+    public Duration drainTimeout() {
+        var name = "ha.drain_timeout";
+        if (!open.isEmpty()) {
+            try {
+                look();
+            } catch (SqlException _) {
+                // Then what was known last counts.
+            }
+        }
+        var initial = Objects.requireNonNull(SettingList.find(name)).initial();
+        return Duration.ofMillis(
+                Settings.millis(name, catalog.system().getOrDefault(name, initial)));
     }
 
     ScheduledThreadPoolExecutor timer() {

@@ -420,8 +420,9 @@ final class TransactionBlock {
     }
 
     private void commit(Transaction present, EarlyCommits.@Nullable Author hasty) {
+        long timeout = settings.limits().commitTimeoutMillis();
         if (attempt() == null && (hasty != null || early.isUsed())) {
-            database.commit(present, early, hasty);
+            database.commit(present, early, hasty, timeout);
             return;
         }
         try {
@@ -431,7 +432,7 @@ final class TransactionBlock {
             database.rollback(present);
             throw e;
         }
-        database.commit(present, attempt());
+        database.commit(present, attempt(), timeout);
     }
 
     void rollback() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// All parameters that exist, by name.
@@ -34,17 +35,27 @@ public final class SettingList {
 
     /// What this server is, where it differs from the one the seed was taken from.
     private static final Map<String, String> OWN =
-            Map.of(
-                    "application_name", "",
-                    "data_checksums", "on",
-                    "fsync", "on",
-                    "max_connections", "500",
-                    "server_version", ServerVersion.SHOWN,
-                    "server_version_num", ServerVersion.NUMBER,
-                    "jit", "off",
-                    "log_timezone", "Etc/UTC",
-                    "port", "7400",
-                    "archive_command", "");
+            Map.ofEntries(
+                    Map.entry("application_name", ""),
+                    Map.entry("data_checksums", "on"),
+                    Map.entry("fsync", "on"),
+                    Map.entry("max_connections", "500"),
+                    Map.entry("server_version", ServerVersion.SHOWN),
+                    Map.entry("server_version_num", ServerVersion.NUMBER),
+                    Map.entry("jit", "off"),
+                    Map.entry("log_timezone", "Etc/UTC"),
+                    Map.entry("port", "7400"),
+                    Map.entry("archive_command", ""),
+                    Map.entry("max_standby_archive_delay", "-1"),
+                    Map.entry("max_standby_streaming_delay", "-1"));
+
+    /// Those of PostgreSQL's chapter on replication that are only there to be read, and say so.
+    private static final Pattern IDLE =
+            Pattern.compile(
+                    "archive_.*|recovery_.*|restore_command|max_standby_.*|hot_standby_feedback"
+                            + "|log_recovery_conflict_waits|.*_slots?(_.*)?|max_wal_senders"
+                            + "|wal_(keep_size|sender_.*|receiver_.*|retrieve_.*)"
+                            + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
     /// Settable, but not in `pg_settings`.
     private static final Set<String> HIDDEN =
@@ -147,7 +158,9 @@ public final class SettingList {
                 boot == null ? "" : boot,
                 row.text("category"),
                 row.text("short_desc"),
-                row.optional("extra_desc"));
+                IDLE.matcher(name).matches()
+                        ? "Has no effect in Mainstay."
+                        : row.optional("extra_desc"));
     }
 
     private static double bound(@Nullable String text) {

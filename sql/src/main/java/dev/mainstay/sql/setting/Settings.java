@@ -58,6 +58,7 @@ public final class Settings {
     private State atBegin = EMPTY;
     private int changes;
     private int reportedChanges = -1;
+    private boolean reportsCommits;
     private @Nullable Formats formats;
     private @Nullable Limits limits;
 
@@ -221,9 +222,19 @@ public final class Settings {
     /// A value for others than this session; 22023 if it is none of this parameter.
     public static void check(String name, String value) {
         var setting = SettingList.find(name);
-        if (setting != null) {
+        if (setting == null) {
+            checkCustom(name);
+        } else {
             var read = Reading.read(setting, name, value);
             Checks.check(setting, name, read, setting.initial());
+        }
+    }
+
+    /// Throws unless such a user may SET the parameter.
+    public static void checkSettable(String name, boolean isSuperuser) {
+        var setting = SettingList.find(name);
+        if (setting != null) {
+            checkContext(setting, name, isSuperuser);
         }
     }
 
@@ -253,6 +264,11 @@ public final class Settings {
     }
 
     private void checkContext(Setting setting, String name) {
+        boolean isGuarded = setting.context() == Setting.Context.SUPERUSER;
+        checkContext(setting, name, isGuarded && isOn("is_superuser"));
+    }
+
+    private static void checkContext(Setting setting, String name, boolean isSuperuser) {
         var parameter = "parameter \"" + name + "\" ";
         switch (setting.context()) {
             case INTERNAL -> throw fixed(parameter + "cannot be changed");
@@ -262,7 +278,7 @@ public final class Settings {
             case BACKEND, SUPERUSER_BACKEND ->
                     throw fixed(parameter + "cannot be set after connection start");
             case SUPERUSER -> {
-                if (!isOn("is_superuser")) {
+                if (!isSuperuser) {
                     throw new SqlException(
                             SqlState.INSUFFICIENT_PRIVILEGE,
                             "permission denied to set parameter \"" + name + "\"");
@@ -335,15 +351,20 @@ public final class Settings {
     /// Tells reported parameters that changed since the last time; at first all of them.
     public void report(BiConsumer<String, String> client) {
         var role = session.computed("in_hot_standby");
-        if (changes == reportedChanges && Objects.equals(role, reported.get("in_hot_standby"))) {
-            return;
+        if (changes != reportedChanges || !Objects.equals(role, reported.get("in_hot_standby"))) {
+            reportedChanges = changes;
+            reportsCommits = isOn("ha.report_commit_lsn");
+            SettingList.REPORTED.forEach(name -> report(name, client));
         }
-        reportedChanges = changes;
-        for (var name : SettingList.REPORTED) {
-            var value = get(name);
-            if (!value.equals(reported.put(name, value))) {
-                client.accept(name, value);
-            }
+        if (reportsCommits) {
+            report("ha.last_commit_lsn", client);
+        }
+    }
+
+    private void report(String name, BiConsumer<String, String> client) {
+        var value = get(name);
+        if (!value.equals(reported.put(name, value))) {
+            client.accept(name, value);
         }
     }
 
@@ -354,6 +375,7 @@ public final class Settings {
     public record Limits(
             long statementTimeoutMillis,
             long lockTimeoutMillis,
+            long commitTimeoutMillis,
             long idleSessionMillis,
             long idleInTransactionMillis,
             long workMemoryBytes,
@@ -367,6 +389,7 @@ public final class Settings {
                     new Limits(
                             number("statement_timeout"),
                             number("lock_timeout"),
+                            number("ha.commit_timeout"),
                             number("idle_session_timeout"),
                             number("idle_in_transaction_session_timeout"),
                             number("work_mem") * KILOBYTE,

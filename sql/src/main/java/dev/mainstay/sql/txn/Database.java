@@ -14,16 +14,20 @@ public interface Database {
     /// Returns when a majority has it on disk and this node shows it. 40001 on a conflict, 08007 if
     /// the outcome is unknown; either way the transaction is over.
     default void commit(Transaction transaction) {
-        commit(transaction, null);
+        commit(transaction, null, 0);
     }
 
     /// @param attempt of [#attempt], if the client has given the transaction a key
-    void commit(Transaction transaction, @Nullable Attempt attempt);
+    /// @param timeoutMillis see [Replica.Effects]
+    void commit(Transaction transaction, @Nullable Attempt attempt, long timeoutMillis);
 
     /// As [#commit], for a session of which earlier commits may be under way; with an author it may
     /// return before a majority has it. See [EarlyCommits].
     void commit(
-            Transaction transaction, EarlyCommits session, EarlyCommits.@Nullable Author author);
+            Transaction transaction,
+            EarlyCommits session,
+            EarlyCommits.@Nullable Author author,
+            long timeoutMillis);
 
     /// A transaction begins that its client may have sent before, under the same key.
     Attempt attempt(String key);

@@ -83,7 +83,13 @@ final class PromisedCommits {
             expects.add(isTable ? new Expect.Present(expect.key()) : expect);
         }
         return new Effects(
-                effects.id(), effects.readAt(), term, effects.writes(), expects, effects.ranges());
+                        effects.id(),
+                        effects.readAt(),
+                        term,
+                        effects.writes(),
+                        expects,
+                        effects.ranges())
+                .within(effects.timeoutMillis());
     }
 
     private boolean isDecided(StoreTransaction transaction, Effects effects) {

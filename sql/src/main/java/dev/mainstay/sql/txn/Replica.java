@@ -86,6 +86,7 @@ public interface Replica {
     /// @param lockTerm the commit is void in another term; 0: in none
     /// @param purged rows that nobody needs any more, and that go with the commit; alone: such
     ///   effects rely on no range and no term
+    /// @param timeoutMillis how long a majority is waited for; 0: as long as is usual on this node
     record Effects(
             TxnId id,
             long readAt,
@@ -93,7 +94,8 @@ public interface Replica {
             List<Write> writes,
             List<Expect> expects,
             List<KeyRange> ranges,
-            @Nullable KeyRange purged) {
+            @Nullable KeyRange purged,
+            long timeoutMillis) {
 
         Effects(
                 TxnId id,
@@ -102,12 +104,12 @@ public interface Replica {
                 List<Write> writes,
                 List<Expect> expects,
                 List<KeyRange> ranges) {
-            this(id, readAt, lockTerm, writes, expects, ranges, null);
+            this(id, readAt, lockTerm, writes, expects, ranges, null, 0);
         }
 
         /// Under a number of [#newId].
         static Effects purging(KeyRange range, long id, List<Write> writes, List<Expect> expects) {
-            return new Effects(new TxnId(0, id), 0, 0, writes, expects, List.of(), range);
+            return new Effects(new TxnId(0, id), 0, 0, writes, expects, List.of(), range, 0);
         }
 
         /// Under a transaction's number, as [#newId] gives it.
@@ -128,6 +130,10 @@ public interface Replica {
 
         Effects under(TxnId other) {
             return new Effects(other, readAt, lockTerm, writes, expects, ranges);
+        }
+
+        Effects within(long millis) {
+            return new Effects(id, readAt, lockTerm, writes, expects, ranges, purged, millis);
         }
     }
 

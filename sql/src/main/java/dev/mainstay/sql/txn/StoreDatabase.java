@@ -134,15 +134,24 @@ public final class StoreDatabase implements Database {
     }
 
     @Override
-    public void commit(Transaction transaction, @Nullable Attempt attempt) {
-        commit((StoreTransaction) transaction, attempt, replica::commit);
+    public void commit(Transaction transaction, @Nullable Attempt attempt, long timeoutMillis) {
+        commit(
+                (StoreTransaction) transaction,
+                attempt,
+                effects -> replica.commit(effects.within(timeoutMillis)));
     }
 
     @Override
     public void commit(
-            Transaction transaction, EarlyCommits session, EarlyCommits.@Nullable Author author) {
+            Transaction transaction,
+            EarlyCommits session,
+            EarlyCommits.@Nullable Author author,
+            long timeoutMillis) {
         var mine = (StoreTransaction) transaction;
-        commit(mine, null, effects -> promised.commit(mine, effects, session, author));
+        commit(
+                mine,
+                null,
+                effects -> promised.commit(mine, effects.within(timeoutMillis), session, author));
     }
 
     private void commit(

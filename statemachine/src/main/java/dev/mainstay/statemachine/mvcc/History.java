@@ -32,6 +32,23 @@ public final class History {
         return ChangeRows.walkAfter(reader.rows(), lsn, marks.position().revision());
     }
 
+    /// The LSN from which on `revision` is shown, which is the history's floor or more. 0 for the
+    /// one with which the state began.
+    public long lsnOf(long revision) {
+        try (var changes = ChangeRows.walk(reader.rows(), revision)) {
+            var first = changes.nextPart();
+            return first != null && first.revision() == revision ? first.lsn() : 0;
+        }
+    }
+
+    /// The revision that is shown at `lsn`, which is [#begin] or more.
+    public long revisionAt(long lsn) {
+        try (var changes = after(lsn)) {
+            var next = changes.nextPart();
+            return next == null ? marks.position().revision() : next.revision() - 1;
+        }
+    }
+
     /// What `revision` wrote under the key; null if that is gone, as rows of a dropped table are.
     public @Nullable Version written(Key key, long revision) {
         return reader.written(key, revision);

@@ -22,6 +22,7 @@ final class Health {
 
     private final Gateway gateway;
     private final Standing standing;
+    private final boolean isDeviant;
 
     /// What [#isPrimary] has found; null before.
     private @Nullable Boolean isProven;
@@ -30,6 +31,7 @@ final class Health {
     Health(Gateway gateway) {
         this.gateway = gateway;
         this.standing = gateway.standing();
+        this.isDeviant = gateway.isDeviant();
     }
 
     /// Whether the path's question is answered with yes (200) or no (503).
@@ -59,7 +61,7 @@ final class Health {
     /// whoever says yes here. Blocks for a moment.
     private boolean isPrimary() {
         if (isProven == null) {
-            isProven = claimsToLead() && provesToLead();
+            isProven = !isDeviant && claimsToLead() && provesToLead();
         }
         return isProven;
     }
@@ -92,7 +94,7 @@ final class Health {
     }
 
     private boolean isRunning() {
-        return standing.role() != Role.STOPPED && standing.role() != Role.JOINING;
+        return !isDeviant && standing.role() != Role.STOPPED && standing.role() != Role.JOINING;
     }
 
     private boolean isStandby() {
@@ -157,7 +159,7 @@ final class Health {
     /// Patroni's word for the state of the database.
     String state() {
         return switch (standing.role()) {
-            case LEADER, FOLLOWER, CANDIDATE -> "running";
+            case LEADER, FOLLOWER, CANDIDATE -> isDeviant ? "creating replica" : "running";
             case JOINING -> "creating replica";
             case STOPPED -> "stopped";
         };

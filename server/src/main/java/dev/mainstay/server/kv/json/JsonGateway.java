@@ -219,8 +219,8 @@ public final class JsonGateway {
     /// Healthy is a node with space on its disk that could answer a strict read, or with
     /// `serializable` any read.
     private void health(String question, boolean isWritable, Probe probe) {
-        if (!isWritable) {
-            probe.unhealthy("ALARM NOSPACE");
+        if (!isWritable || gateway.isDeviant()) {
+            probe.unhealthy(isWritable ? "ALARM CORRUPT" : "ALARM NOSPACE");
         } else if (question.contains("serializable=true")) {
             probe.healthy();
         } else if (gateway.standing().leader() == null) {

@@ -87,6 +87,17 @@ class HttpPortTest {
     }
 
     @Test
+    void aMemberThatDeviates_getsNoClients_andLives() throws Exception {
+        gateway.setDeviant(true);
+        for (var role : List.of(Role.FOLLOWER, Role.LEADER)) {
+            gateway.become(role, true, role == Role.LEADER ? SELF : OTHER, 9);
+
+            assertNo("/primary", "/replica", "/read-only", "/quorum", "/readiness", "/health");
+            assertYes("/liveness");
+        }
+    }
+
+    @Test
     void aFollowerOfTwo_isSynchronous_becauseNoMajorityExistsWithoutIt() throws Exception {
         port.close();
         var pair = new StandingGateway(List.of(member(SELF), member(OTHER)), SELF);

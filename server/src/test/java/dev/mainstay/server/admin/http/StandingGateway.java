@@ -29,6 +29,7 @@ public final class StandingGateway implements Gateway, Members {
     private final List<Member> voters;
     private volatile Standing standing;
     private volatile boolean isCutOff;
+    private volatile boolean isDeviant;
     private final Position position = new Position(9, 1, 5, 1_000, 0);
 
     public StandingGateway(List<Member> voters, MemberId self) {
@@ -70,6 +71,16 @@ public final class StandingGateway implements Gateway, Members {
     @Override
     public long stalenessMillis() {
         return 7;
+    }
+
+    @Override
+    public boolean isDeviant() {
+        return isDeviant;
+    }
+
+    @Override
+    public void setDeviant(boolean isDeviant) {
+        this.isDeviant = isDeviant;
     }
 
     @Override

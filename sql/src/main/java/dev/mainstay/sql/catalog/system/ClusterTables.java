@@ -9,6 +9,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -27,6 +28,8 @@ final class ClusterTables {
         tables.put("pg_stat_wal_receiver", ClusterTables::receiver);
         tables.put("pg_hba_file_rules", ClusterTables::signOnRules);
         tables.put("ha.members", ClusterTables::members);
+        tables.put("ha.upgrade_status", ClusterTables::upgrade);
+        tables.put("ha.apply_stats", ClusterTables::applied);
         tables.put("ha.topology", ClusterTables::topology);
         tables.put("ha.health", ClusterTables::health);
         tables.put("ha.commit_latency", ClusterTables::commits);
@@ -67,7 +70,8 @@ final class ClusterTables {
         return (System.currentTimeMillis() - EPOCH_MILLIS) * MILLI;
     }
 
-    /// One row a follower that answers. What it has applied it has also received and stored.
+    /// One row a follower that answers. It was asked just now. A follower tells of entries only
+    /// once they are on its disk, so what is sent and written is known no sooner.
     private static void senders(Request request) {
         if (isStandby(request)) {
             return;
@@ -80,7 +84,9 @@ final class ClusterTables {
             if (node.name().equals(self) || !node.isUp()) {
                 continue;
             }
-            var lag = node.lagMicros() == null ? null : new Interval(0, 0, node.lagMicros());
+            var intake = node.intake();
+            var flushed = intake == null ? node.lsn() : (Long) intake.flushedLsn();
+            var flushLag = lag(intake == null ? node.lagMicros() : intake.flushLagMicros());
             var raft = node.addresses().raft();
             var host = host(raft);
             var sender = node.sender();
@@ -96,21 +102,25 @@ final class ClusterTables {
                             .value(sender == null ? null : sender.startMicros())
                             .nulls(1)
                             .text(state(node))
+                            .value(flushed)
+                            .value(flushed)
+                            .value(flushed)
                             .value(node.lsn())
-                            .value(node.lsn())
-                            .value(node.lsn())
-                            .value(node.lsn())
-                            .value(lag)
-                            .value(lag)
-                            .value(lag)
+                            .value(flushLag)
+                            .value(flushLag)
+                            .value(lag(node.lagMicros()))
                             .int4(Math.max(node.votes() ? 1 : 0, names.priority(node.name())))
                             .text(syncState(node, names, nodes))
                             .value(now()));
         }
     }
 
+    private static @Nullable Interval lag(@Nullable Long micros) {
+        return micros == null ? null : new Interval(0, 0, micros);
+    }
+
     /// Every voter counts for the majority. Of those that are named besides, in the order of their
-    /// names, the first that answer must have a commit too.
+    /// names and then of the members, the first that answer must have a commit too.
     private static String syncState(Node node, StandbyNames names, List<Node> nodes) {
         int priority = names.priority(node.name());
         if (priority == 0 && !node.votes()) {
@@ -123,7 +133,8 @@ final class ClusterTables {
                 nodes.stream()
                         .filter(other -> other.isUp() && !other.isLeader())
                         .filter(other -> names.priority(other.name()) > 0)
-                        .filter(other -> names.priority(other.name()) < priority)
+                        .sorted(Comparator.comparingInt(other -> names.priority(other.name())))
+                        .takeWhile(other -> !other.equals(node))
                         .count();
         return before < names.count() ? "sync" : "potential";
     }
@@ -134,6 +145,9 @@ final class ClusterTables {
         }
         if (node.isLeader()) {
             return "running";
+        }
+        if (node.intake() != null && node.intake().isCopying()) {
+            return "backup";
         }
         boolean isLate = node.lagMicros() != null && node.lagMicros() > 10_000 * MILLI;
         return node.role().equals("joining") ? "startup" : isLate ? "catchup" : "streaming";
@@ -187,11 +201,10 @@ final class ClusterTables {
             request.add(cells.nulls(3));
             return;
         }
-        int port = port(leader);
         request.add(
                 cells.text(host(leader))
-                        .int4(port)
-                        .text("host=%s port=%d".formatted(host(leader), port)));
+                        .int4(port(leader))
+                        .text(Cluster.Addresses.connectionText(leader)));
     }
 
     private static void members(Request request) {
@@ -203,7 +216,7 @@ final class ClusterTables {
         for (var node : nodes) {
             var addresses = node.addresses();
             request.add(
-                    new Cells(12)
+                    new Cells(13)
                             .text(node.name())
                             .text(node.role())
                             .text(state(node))
@@ -215,17 +228,52 @@ final class ClusterTables {
                             .text(addresses.sql())
                             .text(addresses.grpc())
                             .text(addresses.raft())
-                            .text(addresses.http()));
+                            .text(addresses.http())
+                            .value(staleness(node)));
         }
         for (var address : cluster(request).announced()) {
             request.add(
-                    new Cells(12)
+                    new Cells(13)
                             .nulls(1)
                             .text("announced")
                             .text("waits for it to start")
                             .nulls(7)
                             .text(address)
-                            .nulls(1));
+                            .nulls(2));
+        }
+    }
+
+    private static @Nullable Long staleness(Node node) {
+        var intake = node.intake();
+        return intake == null || intake.stalenessMillis() < 0 ? null : intake.stalenessMillis();
+    }
+
+    private static void upgrade(Request request) {
+        int format = cluster(request).format();
+        for (var node : cluster(request).nodes()) {
+            request.add(
+                    new Cells(4)
+                            .text(node.name())
+                            .text(node.isUp() ? node.version() : null)
+                            .value(node.intake() == null ? null : node.intake().format())
+                            .int4(format));
+        }
+    }
+
+    private static void applied(Request request) {
+        for (var node : cluster(request).nodes()) {
+            var cells = new Cells(6).text(node.name());
+            if (node.intake() == null) {
+                request.add(cells.nulls(5));
+                continue;
+            }
+            var applied = node.intake().applied();
+            request.add(
+                    cells.int8(applied.entries())
+                            .int8(applied.revision())
+                            .int8(applied.bytes())
+                            .int8(applied.waiting())
+                            .value(applied.entries() == 0 ? null : applied.micros()));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function.session;
 
+import static dev.mainstay.sql.function.Arguments.int8;
+
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.type.Interval;
@@ -18,6 +20,8 @@ public final class ChangeFunctions {
 
     public static void register(Builtins builtins) {
         builtins.zero("ha_snapshot_lsn", call -> call.env().service(Backend.class).snapshotLsn())
+                .one("ha_lsn_of_revision", (call, revision) -> history(call).lsnOf(int8(revision)))
+                .one("ha_revision_of_lsn", (call, lsn) -> history(call).revisionOf(int8(lsn)))
                 .rows("ha_changes", ChangeFunctions::changes);
     }
 
@@ -29,9 +33,11 @@ public final class ChangeFunctions {
                         ? interval.micros() + interval.days() * DAY_MICROS
                         : 0;
         long rows = arguments[3] instanceof Integer most ? most : Long.MAX_VALUE;
-        return call.env()
-                .service(ChangeHistory.class)
-                .read(new ChangeHistory.Request(after, tables, wait, rows));
+        return history(call).read(new ChangeHistory.Request(after, tables, wait, rows));
+    }
+
+    private static ChangeHistory history(Call call) {
+        return call.env().service(ChangeHistory.class);
     }
 
     private static List<String> names(PgArray array) {

@@ -17,6 +17,12 @@ public interface ChangeHistory {
     record Request(
             @Nullable Long after, @Nullable List<String> tables, long waitMicros, long rowsMax) {}
 
+    /// The position from which on a revision of the etcd API is shown.
+    long lsnOf(long revision);
+
+    /// The revision that is shown at a position.
+    long revisionOf(long lsn);
+
     /// The rows of `ha.changes`.
     Iterator<@Nullable Object> read(Request request);
 }

@@ -24,6 +24,15 @@ public interface Cluster {
     /// leads, or null if that takes longer than `patience`.
     @Nullable String switchOver(@Nullable String target, Duration patience);
 
+    /// As [#switchOver], but returns once the target is known to be one that may lead.
+    void beginSwitchOver(@Nullable String target, Duration patience);
+
+    /// `host:port` of the leader's SQL; null if no leader is known. Asks nobody.
+    @Nullable String leaderAddress();
+
+    /// The format up to which the log may carry commands: one that all members read.
+    int format();
+
     /// The cluster's number, the same for its whole life.
     long id();
 
@@ -32,6 +41,12 @@ public interface Cluster {
     ///
     /// @param isReplica whether it will have no vote
     String announce(String address, boolean isReplica);
+
+    /// Takes a member away and lets a new one of its kind join, as [#remove] and [#announce].
+    /// Nobody is taken away if the address will not do.
+    ///
+    /// @param address null for that of the old one
+    String replace(String name, @Nullable String address);
 
     /// Gives a replica a vote, once it has caught up.
     void promote(String name);
@@ -65,6 +80,9 @@ public interface Cluster {
         return new TreeMap<>();
     }
 
+    /// The same of one member; 42704 if there is none of this name.
+    byte[] askSessions(String member, byte[] question);
+
     /// By which rules this node lets users in, in their order.
     default List<SignOnRule> signOnRules() {
         return List.of();
@@ -84,6 +102,7 @@ public interface Cluster {
     /// @param lagEntries behind the newest node that answered; -1 for one that is down
     /// @param votes false for a replica: no majority needs it
     /// @param sender what feeds it, if this node does
+    /// @param intake null if it has not told: it is down, or runs an older release
     record Node(
             String name,
             String role,
@@ -94,7 +113,8 @@ public interface Cluster {
             String version,
             Addresses addresses,
             boolean votes,
-            @Nullable Sender sender) {
+            @Nullable Sender sender,
+            @Nullable Intake intake) {
 
         public boolean isUp() {
             return !role.equals("down");
@@ -104,6 +124,27 @@ public interface Cluster {
             return role.equals("leader");
         }
     }
+
+    /// How a node takes the log in, by its own words.
+    ///
+    /// @param flushedLsn up to where it certainly has all transactions on disk
+    /// @param flushLagMicros the age of the oldest transaction that its disk lacks; null if none
+    /// @param stalenessMillis see [#stalenessMillis]; -1 also while its queries are paused
+    /// @param isCopying whether it fetches the whole state of the leader
+    /// @param format the newest that it reads
+    record Intake(
+            long flushedLsn,
+            @Nullable Long flushLagMicros,
+            long stalenessMillis,
+            boolean isCopying,
+            int format,
+            Applied applied) {}
+
+    /// What a node has applied since the cluster began, whatever its queries show.
+    ///
+    /// @param waiting entries that it knows to be committed and has not applied
+    /// @param micros when the last of them was committed
+    record Applied(long entries, long revision, long bytes, long waiting, long micros) {}
 
     /// What sends the log to a node.
     ///
@@ -196,5 +237,13 @@ public interface Cluster {
             long lsn) {}
 
     /// Each `host:port`.
-    record Addresses(String sql, String grpc, String raft, String http) {}
+    record Addresses(String sql, String grpc, String raft, String http) {
+
+        /// One of them as libpq takes it.
+        public static String connectionText(String address) {
+            int colon = address.lastIndexOf(':');
+            var host = address.substring(0, colon).replace("[", "").replace("]", "");
+            return "host=%s port=%s".formatted(host, address.substring(colon + 1));
+        }
+    }
 }

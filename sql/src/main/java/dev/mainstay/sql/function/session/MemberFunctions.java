@@ -65,12 +65,11 @@ public final class MemberFunctions {
                             "invalid role of a member: \"" + role + "\"")
                     .withHint("It is \"voter\" or \"replica\".");
         }
-        return announce(call, String.valueOf(arguments[0]), role.equals("replica"));
+        return start(cluster(call).announce(String.valueOf(arguments[0]), role.equals("replica")));
     }
 
-    private static String announce(Call call, String address, boolean isReplica) {
-        return "bin/mainstay server --config FILE --join "
-                + cluster(call).announce(address, isReplica);
+    private static String start(String join) {
+        return "bin/mainstay server --config FILE --join " + join;
     }
 
     private static Object promote(Call call, @Nullable Object name) {
@@ -91,17 +90,13 @@ public final class MemberFunctions {
         return "";
     }
 
-    /// In this order: a machine that comes back with an empty disk has its address again.
     private static Object replace(Call call, @Nullable Object name, @Nullable Object address) {
         checkMayChange(call, "replace_member");
         if (name == null) {
             throw new SqlException(
                     SqlState.NULL_VALUE_NOT_ALLOWED, "the name of a member must not be null");
         }
-        var old = member(call, name.toString());
-        cluster(call).remove(old.name());
-        return announce(
-                call, address == null ? old.addresses().raft() : address.toString(), !old.votes());
+        return start(cluster(call).replace(name.toString(), (String) address));
     }
 
     /// Whether a majority is left without it, of those that answer now.

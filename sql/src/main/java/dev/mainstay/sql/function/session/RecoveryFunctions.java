@@ -72,8 +72,20 @@ public final class RecoveryFunctions {
     private static Object pause(Call call, boolean isPaused) {
         checkMaySwitch(call, isPaused ? "pg_wal_replay_pause" : "pg_wal_replay_resume");
         inRecovery(call, "");
+        if (isPaused && "off".equals(call.env().setting("ha.allow_voter_pause")) && votes(call)) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "recovery cannot be paused on a member that votes")
+                    .withDetail("ha.allow_voter_pause is off.");
+        }
         call.env().service(Backend.class).pauseReplay(isPaused);
         return "";
+    }
+
+    private static boolean votes(Call call) {
+        var self = cluster(call).self();
+        return cluster(call).nodes().stream()
+                .anyMatch(node -> node.name().equals(self) && node.votes());
     }
 
     private static void checkLeader(Call call) {
@@ -143,7 +155,7 @@ public final class RecoveryFunctions {
             Call call, @Nullable String target, boolean waits, Duration patience) {
         var cluster = cluster(call);
         if (!waits) {
-            Thread.ofVirtual().name("switchover").start(() -> cluster.switchOver(target, patience));
+            cluster.beginSwitchOver(target, patience);
             return target == null ? "" : target;
         }
         var leader = cluster.switchOver(target, patience);

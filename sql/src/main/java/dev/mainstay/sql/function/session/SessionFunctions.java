@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.function.TriggerCalls;
+import dev.mainstay.sql.function.session.Signals.Signal;
 import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -47,6 +48,8 @@ public final class SessionFunctions {
                 .zero("pg_postmaster_start_time", call -> backends(call).startMicros())
                 .zero("pg_conf_load_time", call -> backends(call).startMicros())
                 .one("pg_cancel_backend", SessionFunctions::cancel)
+                .two("ha_cancel", (call, member, id) -> send(call, Signal.CANCEL, member, id))
+                .two("ha_terminate", (call, member, id) -> send(call, Signal.TERMINATE, member, id))
                 .two("pg_terminate_backend", SessionFunctions::terminate)
                 .one("pg_sleep", (call, seconds) -> sleep(call, (Double) of(seconds)))
                 .one("show_config_by_name", (call, name) -> setting(call, of(name).toString()))
@@ -112,17 +115,22 @@ public final class SessionFunctions {
     }
 
     private static Object cancel(Call call, @Nullable Object process) {
-        int id = (Integer) of(process);
-        return backends(call).cancel(id) || absent(call, id);
+        return send(call, Signal.CANCEL, null, process);
     }
 
     private static Object terminate(Call call, @Nullable Object process, @Nullable Object timeout) {
-        int id = (Integer) of(process);
         if ((Long) of(timeout) < 0) {
             throw new SqlException(
                     SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "\"timeout\" must not be negative");
         }
-        return backends(call).terminate(id) || absent(call, id);
+        return send(call, Signal.TERMINATE, null, process);
+    }
+
+    private static boolean send(
+            Call call, Signal signal, @Nullable Object member, @Nullable Object process) {
+        int id = (Integer) of(process);
+        return call.env().service(Signals.class).send(signal, (String) member, id)
+                || absent(call, id);
     }
 
     private static boolean absent(Call call, int process) {

@@ -1,0 +1,138 @@
+package dev.mainstay.server.kv;
+
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Readiness;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Holds a call with the metadata `x-min-lsn` back until this node shows that position, as
+/// `ha.min_lsn` does in SQL.
+///
+/// Only positions of what is committed are ever handed out, so one proof that this node has caught
+/// up settles it: what is not here then is no position of this cluster.
+final class MinimumLsn implements ServerInterceptor {
+
+    private static final Metadata.Key<String> KEY =
+            Metadata.Key.of("x-min-lsn", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Pattern LSN = Pattern.compile("(\\p{XDigit}{1,8})/(\\p{XDigit}{1,8})");
+
+    private final Gateway gateway;
+    private final long timeoutNanos;
+
+    MinimumLsn(Gateway gateway, long timeoutNanos) {
+        this.gateway = gateway;
+        this.timeoutNanos = timeoutNanos;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
+        var text = metadata.get(KEY);
+        if (text == null || text.isEmpty()) {
+            return next.startCall(call, metadata);
+        }
+        var parts = LSN.matcher(text);
+        if (!parts.matches()) {
+            return refuse(
+                    call,
+                    Status.INVALID_ARGUMENT.withDescription(
+                            "x-min-lsn must be a position such as 0/3F2A"));
+        }
+        long lsn = Long.parseLong(parts.group(1), 16) << 32 | Long.parseLong(parts.group(2), 16);
+        if (isShown(lsn)) {
+            return next.startCall(call, metadata);
+        }
+        var limit = TimeLimit.ofCall(timeoutNanos);
+        var held = new Held<Q>();
+        var context = Context.current();
+        Consumer<Readiness> goOn =
+                readiness -> {
+                    try {
+                        held.release(
+                                isShown(lsn)
+                                        ? next.startCall(call, metadata)
+                                        : refuse(call, why(readiness, limit)));
+                    } catch (RuntimeException e) {
+                        // As gRPC does with what a service throws at it, a malformed request say.
+                        held.release(refuse(call, Status.fromThrowable(e)));
+                    }
+                };
+        gateway.whenStrict(
+                limit.deadline(), readiness -> context.run(() -> goOn.accept(readiness)));
+        return held;
+    }
+
+    private boolean isShown(long lsn) {
+        return Long.compareUnsigned(gateway.store().position().lsn(), lsn) >= 0;
+    }
+
+    private static Status why(Readiness readiness, TimeLimit limit) {
+        return readiness instanceof Readiness.Ready
+                ? Status.OUT_OF_RANGE.withDescription("x-min-lsn is a future position")
+                : limit.error(readiness).status();
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status why) {
+        call.close(why, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /// Keeps what happens to a call until there is a service to hear it. That is little: messages
+    /// come only once the service has asked for them. All is guarded by `this`.
+    private static final class Held<Q> extends ServerCall.Listener<Q> {
+
+        private final List<Consumer<ServerCall.Listener<Q>>> kept = new ArrayList<>();
+        private ServerCall.@Nullable Listener<Q> service;
+
+        synchronized void release(ServerCall.Listener<Q> started) {
+            // By index: hearing one thing may bring the next.
+            for (int i = 0; i < kept.size(); i++) {
+                kept.get(i).accept(started);
+            }
+            kept.clear();
+            service = started;
+        }
+
+        private synchronized void tell(Consumer<ServerCall.Listener<Q>> event) {
+            if (service == null) {
+                kept.add(event);
+            } else {
+                event.accept(service);
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            tell(ServerCall.Listener::onHalfClose);
+        }
+
+        @Override
+        public void onCancel() {
+            tell(ServerCall.Listener::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            tell(ServerCall.Listener::onComplete);
+        }
+
+        @Override
+        public void onReady() {
+            tell(ServerCall.Listener::onReady);
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            tell(listener -> listener.onMessage(message));
+        }
+    }
+}
