@@ -31,6 +31,7 @@ import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.parse.Outline;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.plan.Planner;
@@ -103,6 +104,12 @@ public final class SqlEngine implements Engine {
                         new StoredChanges(env),
                         new SessionSequences(sequences, env)));
         return services;
+    }
+
+    @Override
+    public Kind kindOf(Source source) {
+        var outline = Outline.of(source.text(), source.raw().from(), source.raw().to());
+        return new Kind(outline.id(), outline.text());
     }
 
     @Override

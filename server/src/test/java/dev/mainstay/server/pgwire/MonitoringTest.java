@@ -215,4 +215,42 @@ class MonitoringTest {
             assertThat(Integer.parseInt(after[1])).isEqualTo(Integer.parseInt(before[1]) + 1);
         }
     }
+
+    @Test
+    void statements_areCountedWithoutTheirConstants_onceTheExtensionIsThere() throws Exception {
+        try (var session = connect("one");
+                var simple = new RawClient(server.port(), "postgres")) {
+            assertThatThrownBy(() -> rows(session, "TABLE pg_stat_statements"))
+                    .hasMessageContaining("does not exist");
+            rows(session, "CREATE EXTENSION pg_stat_statements");
+            rows(session, "CREATE TABLE t (a int, b text)");
+            rows(session, "SELECT pg_stat_statements_reset()");
+            rows(session, "INSERT INTO t VALUES (1, 'secret')");
+            simple.run("Q insert  into T values (2, 'other')");
+            rows(session, "SELECT a FROM t");
+            rows(session, "SELECT b FROM t");
+            rows(session, "CREATE ROLE r PASSWORD 'secret'");
+
+            var counted =
+                    """
+                    SELECT pg_stat_statements.query, calls, rows FROM public.pg_stat_statements
+                    WHERE query NOT LIKE '%pg_stat%' AND min_exec_time <= max_exec_time ORDER BY 1
+                    """;
+            assertThat(rows(session, counted))
+                    .containsExactly(
+                            "CREATE ROLE r PASSWORD $1 1 0",
+                            "INSERT INTO t VALUES ($1, $2) 2 2",
+                            "SELECT a FROM t 1 2",
+                            "SELECT b FROM t 1 2");
+            rows(session, "SET ROLE r");
+            assertThat(
+                            rows(
+                                    session,
+                                    "SELECT DISTINCT query FROM pg_stat_statements WHERE userid ="
+                                        + " 10"))
+                    .containsExactly("<insufficient privilege>");
+            assertThatThrownBy(() -> rows(session, "SELECT pg_stat_statements_reset()"))
+                    .hasMessageContaining("permission denied");
+        }
+    }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -16,16 +17,28 @@ final class Relations {
         var catalog = analysis.catalog;
         if (schema != null) {
             var namespace = catalog.namespace(schema);
-            return namespace == null ? null : catalog.relation(namespace.oid(), name);
+            return namespace == null ? null : in(catalog, namespace.oid(), name);
         }
         for (int namespace : analysis.searchPath) {
-            var relation = catalog.relation(namespace, name);
+            var relation = in(catalog, namespace, name);
             if (relation != null) {
                 return relation;
             }
         }
         // The keys of the etcd API need no schema as long as nothing else has their name.
         return name.equals("kv") ? catalog.relation(BuiltIn.HA, name) : null;
+    }
+
+    /// The view of `pg_stat_statements` is found in the schema of its extension too.
+    private static @Nullable Relation in(CatalogView catalog, int namespace, String name) {
+        var relation = catalog.relation(namespace, name);
+        if (relation != null || !name.equals("pg_stat_statements")) {
+            return relation;
+        }
+        var extension = catalog.extension(BuiltIn.STATEMENT_STATISTICS);
+        return extension != null && extension.namespace() == namespace
+                ? catalog.relation(BuiltIn.HA, name)
+                : null;
     }
 
     /// 42P01 if there is none.

@@ -20,6 +20,9 @@ public final class BuiltIn {
     /// Mainstay's own.
     public static final int HA = 13_300;
 
+    /// The extension `pg_stat_statements`.
+    public static final int STATEMENT_STATISTICS = 13_592;
+
     /// The role `postgres`.
     public static final int SUPERUSER = 10;
 

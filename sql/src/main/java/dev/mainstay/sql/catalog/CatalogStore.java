@@ -62,4 +62,9 @@ public final class CatalogStore {
         }
         return new Loaded(epoch, stored, Snapshot.of(objects, epoch));
     }
+
+    /// Whether an extension is installed, as far as this node has read.
+    public boolean hasExtension(int oid) {
+        return newest.snapshot.extension(oid) != null;
+    }
 }

@@ -29,6 +29,7 @@ final class ClusterRelations {
                         new Shown("is_member", Oids.BOOL),
                         new Shown("is_reachable", Oids.BOOL)));
         all.addAll(intake());
+        all.add(statements());
         all.add(ofMembers(7, "activity", "pg_stat_activity", catalog));
         all.add(ofMembers(8, "locks", "pg_locks", catalog));
         return all;
@@ -77,6 +78,37 @@ final class ClusterRelations {
                         new Shown("failures_survived", Oids.INT4),
                         text("leader"),
                         text("detail")));
+    }
+
+    /// With the columns of PostgreSQL's, but for those about its compiler.
+    private static Relation statements() {
+        var shown = new ArrayList<Shown>();
+        add(shown, Oids.OID, "userid dbid");
+        add(shown, Oids.BOOL, "toplevel");
+        add(shown, Oids.INT8, "queryid");
+        add(shown, Oids.TEXT, "query");
+        add(shown, Oids.INT8, "plans");
+        add(shown, Oids.FLOAT8, "total_plan_time min_plan_time max_plan_time mean_plan_time");
+        add(shown, Oids.FLOAT8, "stddev_plan_time");
+        add(shown, Oids.INT8, "calls");
+        add(shown, Oids.FLOAT8, "total_exec_time min_exec_time max_exec_time mean_exec_time");
+        add(shown, Oids.FLOAT8, "stddev_exec_time");
+        add(shown, Oids.INT8, "rows");
+        add(shown, Oids.INT8, "shared_blks_hit shared_blks_read shared_blks_dirtied");
+        add(shown, Oids.INT8, "shared_blks_written local_blks_hit local_blks_read");
+        add(shown, Oids.INT8, "local_blks_dirtied local_blks_written");
+        add(shown, Oids.INT8, "temp_blks_read temp_blks_written");
+        add(shown, Oids.FLOAT8, "blk_read_time blk_write_time");
+        add(shown, Oids.FLOAT8, "temp_blk_read_time temp_blk_write_time");
+        add(shown, Oids.INT8, "wal_records wal_fpi");
+        add(shown, Oids.NUMERIC, "wal_bytes");
+        return relation(12, "pg_stat_statements", shown.toArray(Shown[]::new));
+    }
+
+    private static void add(List<Shown> shown, int type, String names) {
+        for (var name : names.split(" ", -1)) {
+            shown.add(new Shown(name, type));
+        }
     }
 
     private static List<Relation> intake() {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.seed.Seed;
 import java.util.HashMap;
@@ -21,7 +22,12 @@ public final class Extensions {
                             "uuid-ossp",
                             "1.1",
                             "generate universally unique identifiers (UUIDs)"),
-                    new Available(13_591, "pgcrypto", "1.3", "cryptographic functions"));
+                    new Available(13_591, "pgcrypto", "1.3", "cryptographic functions"),
+                    new Available(
+                            BuiltIn.STATEMENT_STATISTICS,
+                            "pg_stat_statements",
+                            "1.10",
+                            "track execution statistics of all SQL statements executed"));
 
     private static final Map<Integer, Available> BY_FUNCTION = new HashMap<>();
 

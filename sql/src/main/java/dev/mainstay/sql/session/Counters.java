@@ -14,6 +14,8 @@ final class Counters {
     final LongAdder sessions = new LongAdder();
     final LongAdder killedSessions = new LongAdder();
 
+    final StatementTimes statements = new StatementTimes();
+
     /// Of the sessions that are over. Guarded by itself.
     private final Times past = new Times();
 

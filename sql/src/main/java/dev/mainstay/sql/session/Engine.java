@@ -30,6 +30,11 @@ public interface Engine {
     /// The statements of a text, none of an empty one.
     List<Source> parse(String text, Consumer<Notice> listener);
 
+    /// A statement without its constants, and the number that all of this kind have.
+    record Kind(long id, String text) {}
+
+    Kind kindOf(Source source);
+
     /// Resolves and plans a statement that gives or changes rows.
     ///
     /// @param types of its parameters as far as they are said; 0 is not said

@@ -52,6 +52,12 @@ final class Portal {
     /// Whether its statement is at work: if that ends the transaction, the portal stays.
     boolean isBusy;
 
+    /// What it has taken and given, and whether `pg_stat_statements` has heard of that.
+    long spentNanos;
+
+    long sentRows;
+    boolean isCounted;
+
     /// The row that it stands on, from 1; 0 before the first.
     private int position;
 

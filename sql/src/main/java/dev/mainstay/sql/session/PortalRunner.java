@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgType;
@@ -77,10 +78,13 @@ final class PortalRunner {
         var timeout = begin();
         String tag;
         try {
-            var running =
-                    runner.start(compiler.compile(source, List.of()), Session.NO_ARGUMENTS, false);
+            var compiled = compiler.compile(source, List.of());
+            long begun = System.nanoTime();
+            var running = runner.start(compiled, Session.NO_ARGUMENTS, false);
             try {
-                tag = running.tag(send(running));
+                long rows = send(running);
+                count(source, System.nanoTime() - begun, rows);
+                tag = running.tag(rows);
             } finally {
                 running.rows().close();
             }
@@ -91,6 +95,14 @@ final class PortalRunner {
             endImplicit();
         }
         return tag;
+    }
+
+    /// For `pg_stat_statements`, of a statement that has come to its end.
+    private void count(Source source, long nanos, long rows) {
+        if (context.node.catalog().hasExtension(BuiltIn.STATEMENT_STATISTICS)) {
+            var kind = context.engine().kindOf(source);
+            context.node.counters().statements.add(context.state.currentUser(), kind, nanos, rows);
+        }
     }
 
     private long send(Running running) {
@@ -240,6 +252,7 @@ final class PortalRunner {
     private void run(Portal portal, long max) {
         var timeout = begin();
         portal.isBusy = true;
+        long begun = System.nanoTime();
         try {
             if (portal.running() == null) {
                 start(portal, max);
@@ -247,7 +260,12 @@ final class PortalRunner {
                 portal.checkUsable();
                 context.resume(portal);
             }
-            send(portal, max);
+            boolean isOver = send(portal, max);
+            portal.spentNanos += System.nanoTime() - begun;
+            if (isOver && !portal.isCounted) {
+                portal.isCounted = true;
+                count(portal.compiled.source(), portal.spentNanos, portal.sentRows);
+            }
         } finally {
             portal.isBusy = false;
             end(timeout);
@@ -275,7 +293,8 @@ final class PortalRunner {
                 columns, KeptAnswer.all(running.rows()), running.tag(), true, Running.TEXT);
     }
 
-    private void send(Portal portal, long max) {
+    /// False if there may be more.
+    private boolean send(Portal portal, long max) {
         var running = portal.running();
         if (running == null) {
             throw new IllegalStateException("not running");
@@ -287,22 +306,25 @@ final class PortalRunner {
                 count++;
             }
             running.rows().close();
+            portal.sentRows += count;
             complete(running.tag(count), portal.compiled.source().statement());
-            return;
+            return true;
         }
         while (max == 0 || count < max) {
             var row = portal.next();
             if (row == null) {
                 running.rows().close();
                 complete(running.tag(count), portal.compiled.source().statement());
-                return;
+                return true;
             }
             context.cancellation.check();
             client.row(columns, portal.formats, row);
+            portal.sentRows++;
             count++;
         }
         context.suspend(portal);
         client.suspend();
+        return false;
     }
 
     void sync() {

@@ -45,6 +45,7 @@ final class SessionViews implements ServerRows {
             case "pg_stat_activity" -> completed(activities(context.node));
             case "ha.activity" -> completed(ofAll("pg_stat_activity"));
             case "ha.locks" -> ofAll("pg_locks");
+            case "ha.pg_stat_statements" -> statements();
             case "pg_stat_ssl" -> encryption();
             case "pg_stat_archiver" -> List.of(Map.of("archived_count", 0L, "failed_count", 0L));
             case "pg_stat_bgwriter" -> List.of(Map.of());
@@ -167,6 +168,24 @@ final class SessionViews implements ServerRows {
             boolean isOwn = rights != null && role != null && rights.isMemberOf(role.oid());
             if (!seesAll && !isOwn && row.containsKey("pid")) {
                 row.keySet().retainAll(SEEN_BY_ALL);
+                row.put("query", "<insufficient privilege>");
+            }
+        }
+        return rows;
+    }
+
+    /// What others' statements say is for those who may see their sessions.
+    private List<Map<String, @Nullable Object>> statements() {
+        var self = context.view().role(context.state.currentUser());
+        var rights = self == null ? null : new Rights(context.view(), self);
+        var rows = context.node.counters().statements.rows();
+        for (var row : rows) {
+            var role = context.view().role(String.valueOf(row.get("usename")));
+            row.put("userid", role == null ? null : Integer.toUnsignedLong(role.oid()));
+            row.put("dbid", (long) BuiltIn.DATABASE);
+            boolean isOwn = rights != null && role != null && rights.isMemberOf(role.oid());
+            if (!isOwn && (rights == null || !rights.isMemberOf(READ_ALL_STATS))) {
+                row.remove("queryid");
                 row.put("query", "<insufficient privilege>");
             }
         }

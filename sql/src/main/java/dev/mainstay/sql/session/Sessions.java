@@ -231,6 +231,11 @@ public final class Sessions implements Backends, AutoCloseable {
         return session != null;
     }
 
+    @Override
+    public void forgetStatements() {
+        counters.statements.clear();
+    }
+
     /// Ends all sessions: the node stops.
     public void terminateAll() {
         open.values().forEach(Session::terminate);

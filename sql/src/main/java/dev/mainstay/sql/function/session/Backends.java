@@ -38,6 +38,9 @@ public interface Backends {
     /// Ends a session; false if there is no such one.
     boolean terminate(int processId);
 
+    /// See `pg_stat_statements_reset()`.
+    void forgetStatements();
+
     /// When this node began to serve, in microseconds since 2000-01-01 UTC.
     long startMicros();
 }

@@ -48,6 +48,7 @@ public final class SessionFunctions {
                 .zero("pg_postmaster_start_time", call -> backends(call).startMicros())
                 .zero("pg_conf_load_time", call -> backends(call).startMicros())
                 .one("pg_cancel_backend", SessionFunctions::cancel)
+                .zero("pg_stat_statements_reset", SessionFunctions::forgetStatements)
                 .two("ha_cancel", (call, member, id) -> send(call, Signal.CANCEL, member, id))
                 .two("ha_terminate", (call, member, id) -> send(call, Signal.TERMINATE, member, id))
                 .two("pg_terminate_backend", SessionFunctions::terminate)
@@ -131,6 +132,16 @@ public final class SessionFunctions {
         int id = (Integer) of(process);
         return call.env().service(Signals.class).send(signal, (String) member, id)
                 || absent(call, id);
+    }
+
+    private static Object forgetStatements(Call call) {
+        if (!backend(call).isSuperuser()) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied for function pg_stat_statements_reset");
+        }
+        backends(call).forgetStatements();
+        return "";
     }
 
     private static boolean absent(Call call, int process) {

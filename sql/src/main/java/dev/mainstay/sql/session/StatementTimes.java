@@ -1,0 +1,90 @@
+package dev.mainstay.sql.session;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What the statements of this node's clients have taken, by user and kind, for
+/// `pg_stat_statements`. Any thread; all is guarded by `this`.
+final class StatementTimes {
+
+    private static final int KINDS_MAX = 5_000;
+    private static final double MILLI = 1e6;
+
+    private record Whose(String user, long id) {}
+
+    private final Map<Whose, Sums> all = new HashMap<>();
+
+    /// Times are milliseconds.
+    private static final class Sums {
+
+        private final String text;
+        private long calls;
+        private long rows;
+        private double total;
+        private double min = Double.MAX_VALUE;
+        private double max;
+
+        /// Of the distances from the mean, as Welford sums them.
+        private double squares;
+
+        private Sums(String text) {
+            this.text = text;
+        }
+
+        private void add(double time, long more) {
+            double before = calls == 0 ? time : total / calls;
+            calls++;
+            rows += more;
+            total += time;
+            min = Math.min(min, time);
+            max = Math.max(max, time);
+            squares += (time - before) * (time - total / calls);
+        }
+    }
+
+    synchronized void add(String user, Engine.Kind kind, long nanos, long rows) {
+        var whose = new Whose(user, kind.id());
+        if (all.size() >= KINDS_MAX && !all.containsKey(whose)) {
+            forgetRare();
+        }
+        all.computeIfAbsent(whose, _ -> new Sums(kind.text())).add(nanos / MILLI, rows);
+    }
+
+    private void forgetRare() {
+        all.entrySet().stream()
+                .sorted(Comparator.comparingLong(entry -> entry.getValue().calls))
+                .limit(KINDS_MAX / 20)
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(all::remove);
+    }
+
+    synchronized void clear() {
+        all.clear();
+    }
+
+    /// With the user's name under `usename`.
+    synchronized List<Map<String, @Nullable Object>> rows() {
+        var rows = new ArrayList<Map<String, @Nullable Object>>();
+        all.forEach((whose, sums) -> {
+            var row = new HashMap<String, @Nullable Object>();
+            row.put("usename", whose.user);
+            row.put("toplevel", true);
+            row.put("queryid", whose.id);
+            row.put("query", sums.text);
+            row.put("calls", sums.calls);
+            row.put("total_exec_time", sums.total);
+            row.put("min_exec_time", sums.min);
+            row.put("max_exec_time", sums.max);
+            row.put("mean_exec_time", sums.total / sums.calls);
+            row.put("stddev_exec_time", Math.sqrt(Math.max(0, sums.squares) / sums.calls));
+            row.put("rows", sums.rows);
+            rows.add(row);
+        });
+        return rows;
+    }
+}
