@@ -84,6 +84,9 @@ public final class GroupGateway implements Gateway {
     /// Volatile: set once by [#start], before any front door opens.
     private volatile @Nullable Parts parts;
 
+    /// Volatile: written by whoever compares the members.
+    private volatile boolean isDeviant;
+
     /// @param fatal ends the process with this as its last line
     public GroupGateway(Settings settings, Threads threads, Consumer<String> fatal) {
         this.settings = settings;
@@ -339,6 +342,16 @@ public final class GroupGateway implements Gateway {
     @Override
     public boolean isDiskFull() {
         return parts().dependencies.isDiskFull.getAsBoolean();
+    }
+
+    @Override
+    public boolean isDeviant() {
+        return isDeviant;
+    }
+
+    @Override
+    public void setDeviant(boolean isDeviant) {
+        this.isDeviant = isDeviant;
     }
 
     @Override
