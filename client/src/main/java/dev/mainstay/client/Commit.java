@@ -9,6 +9,7 @@ import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.ReadResponse;
 import dev.mainstay.client.proto.TxnRequest;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// One write under one transaction id, from first attempt to answer.
@@ -74,7 +75,13 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
         if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
             fail(
                     new RequestTooLargeException(
-                            "a request of " + request.getSerializedSize() + " bytes", null),
+                            String.format(
+                                    Locale.ROOT,
+                                    "a request of %,d bytes: no node takes more than"
+                                        + " kv.request_bytes, which is 1.5 MiB by default and 10"
+                                        + " MiB at most",
+                                    request.getSerializedSize()),
+                            null),
                     current);
             return;
         }

@@ -344,7 +344,8 @@ class WritesTest {
     @Test
     void tooLargeRequest_isNotSent() {
         assertThatThrownBy(() -> database.put(Bytes.of("k"), Bytes.of(new byte[11 << 20])))
-                .isInstanceOf(RequestTooLargeException.class);
+                .isInstanceOf(RequestTooLargeException.class)
+                .hasMessageContainingAll("kv.request_bytes", "10 MiB");
         assertThat(commits()).isEmpty();
     }
 
