@@ -12,6 +12,7 @@ import dev.mainstay.server.backup.StateImage;
 import dev.mainstay.server.cli.NodeStarter.Consent;
 import dev.mainstay.server.cli.NodeStarter.Survivor;
 import dev.mainstay.server.group.StoreDirectory;
+import dev.mainstay.server.security.Authority;
 import dev.mainstay.statemachine.Store;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,8 @@ import java.util.Set;
 final class Recovery {
 
     private static final String KEPT = "before-recovery";
-    private static final Set<String> STAY = Set.of("lock", "founding", KEPT, "lost+found");
+    private static final Set<String> STAY =
+            Set.of("lock", "founding", KEPT, "lost+found", Authority.FOLDER);
 
     private Recovery() {}
 

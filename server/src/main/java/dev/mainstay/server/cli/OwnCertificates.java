@@ -18,14 +18,17 @@ final class OwnCertificates {
     /// Makes the authority of a new cluster if other machines reach it.
     ///
     /// @param isWanted also if they do not
-    static void found(NodeConfig config, boolean isWanted) throws IOException {
+    /// @return whether it has made one
+    static boolean found(NodeConfig config, boolean isWanted) throws IOException {
         boolean isGiven = config.security().certificate() != null;
         boolean isThere = Authority.open(config.directory()).hasKeys();
         if (!isGiven && !isThere && (isWanted || config.isOpenToAll())) {
             var _ = Authority.found(config.directory());
             LoggerFactory.getLogger(OwnCertificates.class)
                     .info("a new authority vouches for this cluster's nodes: mainstay token");
+            return true;
         }
+        return false;
     }
 
     /// Has a member vouch for this node, unless it has done so.

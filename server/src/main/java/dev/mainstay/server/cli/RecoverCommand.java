@@ -76,9 +76,16 @@ final class RecoverCommand implements Callable<Integer> {
                                 explain(config.name(), survivor);
                                 return isAgreed || isConfirmed();
                             });
-            if (isDone && Authority.isIn(config.directory())) {
-                // The keys to let others in may be gone with who had them.
-                OwnCertificates.found(config, true);
+            // The keys to let others in may be gone with who had them.
+            if (isDone
+                    && Authority.isIn(config.directory())
+                    && OwnCertificates.found(config, true)) {
+                Cli.print(
+                        "The keys of the authority were not here, so there is a new one. Clients need its %s."
+                                .formatted(
+                                        config.directory()
+                                                .resolve(Authority.FOLDER)
+                                                .resolve("ca.crt")));
             }
             return isDone;
         }
