@@ -4,7 +4,6 @@ import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.server.kv.EtcdServices;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps a cluster from being open to other machines by oversight. One that an earlier release made
 /// goes on as it was, and is told at each start.
+///
+/// Users are no substitute for certificates: the ports that nodes have for each other ask for none.
 final class OpenDoors {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenDoors.class);
@@ -39,7 +40,7 @@ final class OpenDoors {
         try (var view = store.openReadView()) {
             isGuarded = view.setting(GUARDED) != null;
         }
-        if (config.isOpenToAll() && !EtcdServices.asksForUsers(store)) {
+        if (config.isOpenToAll()) {
             if (isFounder || isGuarded) {
                 throw new CannotStartException(config.openness());
             }

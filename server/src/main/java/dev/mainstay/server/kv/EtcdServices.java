@@ -4,7 +4,6 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.security.Doorkeeper;
 import dev.mainstay.server.security.Monitors;
-import dev.mainstay.statemachine.Store;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -104,13 +103,6 @@ public final class EtcdServices {
     public void lookAtUsers() throws InterruptedException {
         if (gateway.standing().isReady()) {
             book.complete();
-        }
-    }
-
-    /// Whether nobody reads or writes keys without a name.
-    public static boolean asksForUsers(Store store) {
-        try (var view = store.openReadView()) {
-            return AccountBook.decode(view.setting(AccountBook.SETTING)).isOn();
         }
     }
 
