@@ -2,6 +2,7 @@ package dev.mainstay.server;
 
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.Authority;
 import dev.mainstay.server.security.Tls;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ final class ConfiguredTls {
     private ConfiguredTls() {}
 
     /// Null if it wants none.
-    static @Nullable Tls open(NodeConfig.Security security) throws CannotStartException {
+    static @Nullable Tls open(NodeConfig config) throws CannotStartException {
+        var security = config.security();
         var certificate = security.certificate();
         var key = security.key();
         if (certificate == null && key == null && security.clientCa() == null) {
@@ -29,7 +31,8 @@ final class ConfiguredTls {
                             key,
                             security.clientCa(),
                             security.memberCa(),
-                            security.revoked()));
+                            security.revoked(),
+                            Authority.open(config.directory()).revoked().path()));
         } catch (IOException e) {
             throw new CannotStartException("TLS: " + e.getMessage(), e);
         }

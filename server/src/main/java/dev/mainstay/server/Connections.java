@@ -15,14 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The gRPC port's open connections, by which all of them can be ended. gRPC calls it on their
 /// event loop.
 final class Connections extends ServerTransportFilter {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
 
     /// There for who has shown a token.
     private static final Attributes.Key<Boolean> NEWCOMER =
@@ -58,16 +54,6 @@ final class Connections extends ServerTransportFilter {
     public void transportTerminated(@Nullable Attributes connection) {
         if (connection != null) {
             open.remove(connection);
-        }
-    }
-
-    void look(Tls by) {
-        for (var connection : open) {
-            var shown = Tls.shown(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-            if (shown != null && !by.isTrusted(shown)) {
-                LOG.warn("ends a connection: its certificate is taken no more");
-                PortUnification.hangUp(connection);
-            }
         }
     }
 

@@ -2,7 +2,6 @@ package dev.mainstay.server;
 
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
-import dev.mainstay.server.security.Tls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -155,8 +154,10 @@ final class GrpcPort {
     }
 
     /// Ends connections whose other side has shown what is taken no more.
-    void look(Tls by) {
-        connections.look(by);
+    void look() {
+        if (tls != null) {
+            tls.guests().look();
+        }
     }
 
     /// The number that it has, also where the address left it open.

@@ -25,7 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// @param server what clients meet
 /// @param members null while other nodes are spoken to in plain text
 /// @param isRequired whether other machines must use it
-record GrpcTls(SslContext server, @Nullable SslContext members, boolean isRequired) {
+record GrpcTls(
+        SslContext server,
+        @Nullable SslContext members,
+        boolean isRequired,
+        CertifiedGuests guests) {
 
     private static final int HANDSHAKE = 0x16;
 
@@ -40,6 +44,7 @@ record GrpcTls(SslContext server, @Nullable SslContext members, boolean isRequir
                         .trustManager(tls.trust())
                         .clientAuth(tls.asksClients() ? ClientAuth.REQUIRE : ClientAuth.NONE)
                         .sslProvider(SslProvider.JDK)
+                        .sessionTimeout(Tls.SESSION_SECONDS)
                         .applicationProtocolConfig(
                                 new ApplicationProtocolConfig(
                                         Protocol.ALPN,
@@ -57,21 +62,29 @@ record GrpcTls(SslContext server, @Nullable SslContext members, boolean isRequir
                 security.areMembersEncrypted()
                         ? GrpcSslContexts.configure(client, SslProvider.JDK).build()
                         : null,
-                security.isTlsRequired());
+                security.isTlsRequired(),
+                new CertifiedGuests(tls));
     }
 
     /// Stands first on a new connection and finds out whether it is encrypted.
     ChannelHandler door() {
-        return new Door(server, isRequired);
+        return new Door(server, isRequired, guests.reception());
     }
 
     private static final class Door extends OptionalSslHandler {
 
         private final boolean isRequired;
+        private final ChannelHandler reception;
 
-        private Door(SslContext context, boolean isRequired) {
+        private Door(SslContext context, boolean isRequired, ChannelHandler reception) {
             super(context);
             this.isRequired = isRequired;
+            this.reception = reception;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            context.pipeline().addAfter(context.name(), null, reception);
         }
 
         @Override

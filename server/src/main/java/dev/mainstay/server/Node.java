@@ -49,7 +49,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +89,7 @@ public final class Node implements AutoCloseable {
         this.config = config;
         this.identity = identity;
         makeRoom(config);
-        tls = ConfiguredTls.open(config.security());
+        tls = ConfiguredTls.open(config);
         doorkeeper = new Doorkeeper(new Attempts(), tls, OperatorKey.make(config.directory()));
         grpc =
                 new GrpcPort(
@@ -237,8 +236,8 @@ public final class Node implements AutoCloseable {
                 raftTls == null ? Encryption.NONE : raftTls);
     }
 
-    private @Nullable SSLContext httpTls() {
-        return tls != null && config.security().isHttpEncrypted() ? tls.context() : null;
+    private @Nullable Tls httpTls() {
+        return tls != null && config.security().isHttpEncrypted() ? tls : null;
     }
 
     /// Returns who may read the node's figures, and how.
@@ -316,7 +315,7 @@ public final class Node implements AutoCloseable {
     private void lookAtGuests() {
         if (tls != null) {
             tls.look();
-            grpc.look(tls);
+            grpc.look();
             sql.lookAtGuests();
         }
     }
@@ -330,6 +329,8 @@ public final class Node implements AutoCloseable {
         every(2_000, () -> threads.upkeep(() -> doors.look(gateway)));
         if (tls != null) {
             every(10_000, () -> threads.upkeep(this::lookAtGuests));
+            var revocations = new SharedRevocations(config.directory(), gateway);
+            every(1_000, () -> threads.upkeep(revocations::look));
         }
         if (raftTls != null) {
             every(1_000, () -> threads.upkeep(() -> raftTls.look(gateway)));

@@ -139,6 +139,16 @@ final class RaftTls implements Encryption {
     /// now and then, by one thread that may block.
     void look(Gateway gateway) {
         learn(gateway.store());
+        lookAtConnections();
+        if (!speakers.contains(number(self))) {
+            write(gateway, MEMBER + number(self));
+        } else if (gateway.standing().isLeader() && isNews(gateway)) {
+            LOG.info("all members speak TLS on their Raft ports");
+            write(gateway, ALL);
+        }
+    }
+
+    void lookAtConnections() {
         open.forEach((socket, shown) -> {
             if (socket.isClosed()) {
                 open.remove(socket);
@@ -146,12 +156,6 @@ final class RaftTls implements Encryption {
                 hangUp(socket);
             }
         });
-        if (!speakers.contains(number(self))) {
-            write(gateway, MEMBER + number(self));
-        } else if (gateway.standing().isLeader() && isNews(gateway)) {
-            LOG.info("all members speak TLS on their Raft ports");
-            write(gateway, ALL);
-        }
     }
 
     private boolean isNews(Gateway gateway) {

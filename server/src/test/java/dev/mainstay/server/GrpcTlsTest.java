@@ -10,6 +10,7 @@ import dev.mainstay.server.kv.watch.TestGateway;
 import dev.mainstay.server.security.Authority;
 import dev.mainstay.server.security.Certificates;
 import dev.mainstay.server.security.JoinToken;
+import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
@@ -25,6 +26,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,11 +50,24 @@ class GrpcTlsTest {
     }
 
     private GrpcPort port(Tls.Pems files) throws IOException {
+        return port(files, Tls.open(files));
+    }
+
+    private GrpcPort port(Tls.Pems files, Tls open) throws IOException {
         var security =
                 new NodeConfig.Security(
                         files.certificate(), files.key(), files.clientCa(), true, true);
-        var tls = GrpcTls.of(Tls.open(files), security);
+        var tls = GrpcTls.of(open, security);
         return new GrpcPort(threads, 7, new Metrics().calls(), tls);
+    }
+
+    private void open(GrpcPort port) throws IOException {
+        port.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(new HealthStatusManager().getHealthService().bindService()),
+                List.of(),
+                1 << 20,
+                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
     }
 
     private static ServingStatus ask(GrpcPort from, GrpcPort to) {
@@ -70,12 +85,7 @@ class GrpcTlsTest {
         var ours = new Certificates(folder);
         var called = port(ours.issue("n0"));
         var stranger = port(new Certificates(folder.resolve("other")).issue("n1"));
-        called.open(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                List.of(new HealthStatusManager().getHealthService().bindService()),
-                List.of(),
-                1 << 20,
-                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+        open(called);
         try {
             assertThat(ask(port(ours.issue("n1")), called)).isEqualTo(ServingStatus.SERVING);
             assertThatThrownBy(() -> ask(stranger, called))
@@ -122,12 +132,7 @@ class GrpcTlsTest {
     void aNode_withATokensCertificate_isHeard_butTheTokenItselfIsNot() throws IOException {
         var authority = Authority.found(Files.createDirectory(folder.resolve("n0")));
         var called = port(authority.certify("n0", "127.0.0.1"));
-        called.open(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                List.of(new HealthStatusManager().getHealthService().bindService()),
-                List.of(),
-                1 << 20,
-                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+        open(called);
         try {
             var keys = Authority.newKeys();
             var said = authority.vouch("n1", "db1.example", keys.getPublic().getEncoded());
@@ -143,6 +148,78 @@ class GrpcTlsTest {
             assertThat(other.token(token.certificate())).isNotNull();
             assertThatThrownBy(() -> ask(JoinToken.parse(token.text()), called))
                     .hasMessageContaining("PERMISSION_DENIED: a token is for joining only");
+        } finally {
+            called.close();
+        }
+    }
+
+    @Test
+    void aRevokedCertificate_endsItsCalls_andMakesNoNewOnes() throws IOException {
+        var ours = new OwnAuthority(folder);
+        var tls = Tls.open(ours.first());
+        var called = port(ours.first(), tls);
+        open(called);
+        var gone = ours.member("n1");
+        var caller = port(gone);
+        var channel = caller.connect("127.0.0.1:" + called.number());
+        try {
+            var watch =
+                    HealthGrpc.newBlockingStub(channel)
+                            .watch(HealthCheckRequest.getDefaultInstance());
+            assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+
+            ours.revoke(gone, tls);
+            called.look();
+
+            assertThatThrownBy(watch::next).hasMessageContaining("UNAVAILABLE");
+            assertThatThrownBy(() -> ask(caller, called))
+                    .isInstanceOf(StatusRuntimeException.class);
+            assertThat(ask(port(ours.member("n2")), called)).isEqualTo(ServingStatus.SERVING);
+        } finally {
+            channel.shutdownNow();
+            called.close();
+        }
+    }
+
+    private static Socket connect(Tls as, GrpcPort to) throws IOException {
+        return as.call(new Socket(InetAddress.getLoopbackAddress(), to.number()), "127.0.0.1");
+    }
+
+    /// By HTTP/1.1, on a connection that stays open.
+    private static boolean isAnswered(Socket connection) {
+        try {
+            connection.getOutputStream().write("GET /version HTTP/1.1\r\n\r\n".getBytes(US_ASCII));
+            int read;
+            do {
+                read = connection.getInputStream().read();
+            } while (read != -1 && read != '}');
+            return read != -1;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    @Test
+    void aRevokedCertificate_isOutOfHttp_alsoWhenItResumesItsSession() throws IOException {
+        var ours = new OwnAuthority(folder);
+        var tls = Tls.open(ours.first());
+        var called = port(ours.first(), tls);
+        open(called);
+        var gone = ours.client("gone");
+        var client = Tls.open(gone);
+        try (var before = connect(client, called);
+                var other = connect(Tls.open(ours.client("stays")), called)) {
+            assertThat(isAnswered(before)).isTrue();
+            assertThat(isAnswered(other)).isTrue();
+
+            ours.revoke(gone, tls);
+            try (var resumed = connect(client, called)) {
+                assertThat(isAnswered(resumed)).isFalse();
+            }
+            called.look();
+
+            assertThat(isAnswered(other)).isTrue();
+            assertThat(isAnswered(before)).isFalse();
         } finally {
             called.close();
         }

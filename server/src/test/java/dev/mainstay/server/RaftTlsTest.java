@@ -7,6 +7,7 @@ import dev.mainstay.consensus.Encryption;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.Certificates;
+import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,6 +15,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,5 +87,34 @@ class RaftTlsTest {
         assertThat(heard(Encryption.NONE, member)).isEqualTo('R');
         assertThat(heard(tls(CALLER, caller, false), Encryption.NONE)).isEqualTo('R');
         assertThat(heard(tls(CALLER, caller, true), member)).isEqualTo('R');
+    }
+
+    @Test
+    void aRevokedMember_isHungUpOn_andNotHeardAgain() throws IOException {
+        var own = folder.resolve("own");
+        var ours = new OwnAuthority(own);
+        var tls = Tls.open(ours.first());
+        var security = new NodeConfig.Security(own, own, own, true, true);
+        var member = new RaftTls(tls, security, CALLED, true);
+        var gone = ours.member("n1");
+        var caller =
+                tls(CALLER, new Tls.Pems(gone.certificate(), gone.key(), gone.memberCa()), true);
+        try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var from = new Socket(port.getInetAddress(), port.getLocalPort());
+                var to = port.accept()) {
+            var call = new FutureTask<>(() -> caller.toCalled(from, CALLED, "127.0.0.1"));
+            Thread.startVirtualThread(call);
+            var _ = member.toCaller(to);
+            member.lookAtConnections();
+            assertThat(to.isClosed()).isFalse();
+
+            ours.revoke(gone, tls);
+            member.lookAtConnections();
+
+            assertThat(to.isClosed()).isTrue();
+        }
+        assertThatThrownBy(() -> heard(caller, member)).hasMessageContaining("revoked: CN=n1");
+        var client = tls(CALLER, ours.client("app"), true);
+        assertThatThrownBy(() -> heard(client, member)).isInstanceOf(IOException.class);
     }
 }

@@ -157,6 +157,7 @@ public final class JoinService {
         if (!mark(USED + name, key, ABSENT) && !mark(USED + name, key, key)) {
             throw refusal("this token was used already: mainstay token makes another");
         }
+        authority.remember(said);
         Audit.change(
                 null,
                 "a token",

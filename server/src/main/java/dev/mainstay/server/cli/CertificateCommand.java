@@ -5,20 +5,34 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes a certificate for clients on other machines.
+/// Makes a certificate for clients on other machines, or takes one back.
 @Command(
         name = "certificate",
         mixinStandardHelpOptions = true,
-        description =
-                "Writes NAME.crt, NAME.key and ca.crt: with them a client speaks to the cluster.")
+        description = {
+            "Writes NAME.crt, NAME.key and ca.crt: with them a client speaks to the cluster.",
+            "With --revoke it takes back a client's or a node's certificate."
+        })
 final class CertificateCommand implements Callable<Integer> {
 
-    @Parameters(paramLabel = "NAME", description = "The client's name, as of a user or a role.")
-    private String name = "";
+    @Parameters(
+            paramLabel = "NAME",
+            arity = "0..1",
+            description = "The client's name, as of a user or a role.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--revoke",
+            paramLabel = "CRT",
+            description =
+                    "The certificate to take back, for good; copies of all are in tls/issued in the"
+                        + " data directory.")
+    private @Nullable Path revoked;
 
     @Option(
             names = "--config",
@@ -36,6 +50,20 @@ final class CertificateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Failure, BadConfig, IOException {
+        if (name != null && revoked == null) {
+            make(name);
+        } else if (name == null && revoked != null) {
+            var whose = TokenCommand.authority(file).revoke(revoked);
+            Cli.print(
+                    "revoked: this certificate of %s. This node tells the others, once it runs and has a leader."
+                            .formatted(whose));
+        } else {
+            throw new Failure("certificate needs either a client's NAME or --revoke CRT");
+        }
+        return 0;
+    }
+
+    private void make(String name) throws Failure, BadConfig, IOException {
         if (!name.matches("[A-Za-z0-9_@][A-Za-z0-9_@.-]{0,62}") || name.startsWith("join-")) {
             throw new Failure("a client's name has 1 to 63 letters, digits, _, @, . or -");
         }
@@ -45,6 +73,5 @@ final class CertificateCommand implements Callable<Integer> {
         } catch (FileAlreadyExistsException e) {
             throw new Failure(e.getFile() + " exists already");
         }
-        return 0;
     }
 }

@@ -7,9 +7,11 @@ import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.kv.AccessRules.LeaseKeys;
 import dev.mainstay.server.kv.AccessRules.OnDisk;
+import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.Doorkeeper;
 import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.SparingAudit;
 import dev.mainstay.server.security.Tls;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -23,6 +25,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +81,7 @@ final class AccessGuard implements ServerInterceptor {
     private final Gateway gateway;
     private final Doorkeeper doorkeeper;
     private final Headers headers;
+    private final SparingAudit audit = new SparingAudit();
 
     /// @param name null before signing on
     record Caller(@Nullable String name, String address) {
@@ -119,6 +123,7 @@ final class AccessGuard implements ServerInterceptor {
 
         private final @Nullable String token;
         private final boolean isOperator;
+        private final @Nullable String jsonClient;
 
         /// As in etcd, who was here before accounts were in use keeps the leases.
         private final boolean wasOpen = !book.now().isOn();
@@ -128,11 +133,15 @@ final class AccessGuard implements ServerInterceptor {
 
         private boolean isRefused;
 
+        /// Whose the latest request was. Volatile: a storage thread may have found it out.
+        private volatile @Nullable String asker;
+
         Guarded(ServerCall<Q, A> call, Metadata headers) {
             super(call);
             var given = headers.get(TOKEN);
             this.token = given == null ? headers.get(AUTHORIZATION) : given;
             this.isOperator = doorkeeper.isOperator(headers.get(OPERATOR));
+            this.jsonClient = headers.get(JsonGateway.CLIENT);
         }
 
         Caller caller() {
@@ -142,12 +151,16 @@ final class AccessGuard implements ServerInterceptor {
             } catch (Rejection e) {
                 // The request is refused when it is there.
             }
+            return new Caller(name, address());
+        }
+
+        /// Only a call that came by no network is believed whom it is made for.
+        private String address() {
             var from = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-            return new Caller(
-                    name,
-                    from instanceof InetSocketAddress address && address.getAddress() != null
-                            ? address.getAddress().getHostAddress()
-                            : String.valueOf(from));
+            if (from instanceof InetSocketAddress address) {
+                return address.getAddress().getHostAddress();
+            }
+            return jsonClient == null ? String.valueOf(from) : jsonClient;
         }
 
         private @Nullable String user(Accounts accounts) throws Rejection {
@@ -167,7 +180,9 @@ final class AccessGuard implements ServerInterceptor {
         private void check(Object request, LeaseKeys leases) throws Rejection, OnDisk {
             var accounts = book.now();
             if (accounts.isOn() && !(wasOpen && request instanceof LeaseKeepAliveRequest)) {
-                AccessRules.check(accounts, user(accounts), request, leases);
+                var name = user(accounts);
+                asker = name;
+                AccessRules.check(accounts, name, request, leases);
             }
         }
 
@@ -281,6 +296,11 @@ final class AccessGuard implements ServerInterceptor {
 
         /// A stream of watches goes on: only this one is not made.
         private void refuse(Q request, Status why) {
+            audit.refused(
+                    "etcd",
+                    Objects.requireNonNullElse(asker, ""),
+                    address(),
+                    getMethodDescriptor().getBareMethodName() + ": " + why.getDescription());
             if (request instanceof WatchRequest) {
                 @SuppressWarnings("unchecked") // What such requests are answered with.
                 var answer = (A) refusal(why);

@@ -27,6 +27,10 @@ public final class Audit {
         LOG.info("change: {} user={} from={}", what, user == null ? "-" : quoted(user), from);
     }
 
+    static void leavesOut(int lines) {
+        LOG.warn("left out: what follows {} lines of one kind within a minute", lines);
+    }
+
     /// Nobody writes lines of his own into the journal.
     public static String quoted(String said) {
         var text = new StringBuilder("\"");

@@ -3,6 +3,7 @@ package dev.mainstay.server.security;
 import dev.mainstay.consensus.DurableFiles;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -22,6 +23,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -187,8 +189,9 @@ public final class Authority {
             Files.deleteIfExists(certificate);
             Files.writeString(key, PemFiles.text(keys.getPrivate()));
             var made = folder.resolve(SELF + ".new");
-            Files.writeString(
-                    made, vouch(node, host, keys.getPublic().getEncoded()).get("node.crt"));
+            var said = vouch(node, host, keys.getPublic().getEncoded());
+            remember(said);
+            Files.writeString(made, said.get("node.crt"));
             Files.move(made, certificate, StandardCopyOption.ATOMIC_MOVE);
         }
         if (!Files.exists(certificate)
@@ -203,7 +206,8 @@ public final class Authority {
                 key,
                 folder.resolve(CLIENTS + ".crt"),
                 folder.resolve(NODES + ".crt"),
-                null);
+                null,
+                revoked().path());
     }
 
     private String chain(String node, String host, PublicKey key)
@@ -253,6 +257,7 @@ public final class Authority {
             var mine = PosixFilePermissions.fromString("rw-------");
             var _ = Files.createFile(key, PosixFilePermissions.asFileAttribute(mine));
             Files.writeString(key, PemFiles.text(made.key()));
+            remember(PemFiles.text(made.certificate()));
             Files.writeString(certificate, PemFiles.text(made.certificate()));
             Files.writeString(authority, Files.readString(folder.resolve(NODES + ".crt")));
             for (var file : List.of(key, certificate, authority)) {
@@ -261,6 +266,60 @@ public final class Authority {
         } catch (GeneralSecurityException e) {
             throw new IOException("no certificate could be made: " + e.getMessage(), e);
         }
+    }
+
+    /// Keeps a copy of the certificate in what [#vouch] has said, by which it can be revoked when
+    /// its host is gone.
+    public void remember(Map<String, String> said) throws IOException {
+        remember(Objects.requireNonNull(said.get(SELF + ".crt")));
+    }
+
+    private void remember(String chain) throws IOException {
+        var bytes = chain.getBytes(StandardCharsets.US_ASCII);
+        try {
+            var issued = Issuer.parse(bytes);
+            // A host that joins says its name itself.
+            var whose = String.valueOf(Tls.commonName(new X509Certificate[] {issued}));
+            var name =
+                    "%.63s.%.8s.crt".formatted(whose.replaceAll("[^\\w@.-]", "_"), serial(issued));
+            PemFiles.keep(folder.resolve("issued"), name, bytes);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot read a certificate: " + e.getMessage(), e);
+        }
+    }
+
+    private static String serial(X509Certificate certificate) {
+        return certificate.getSerialNumber().toString(16);
+    }
+
+    public RevokedFolder revoked() {
+        return new RevokedFolder(folder.resolve("revoked"));
+    }
+
+    /// Takes back the first certificate in a file, a client's or a node's, for good.
+    ///
+    /// @return whose it is
+    public String revoke(Path file) throws IOException {
+        var revoked = PemFiles.certificates(file).getFirst();
+        var own = folder.resolve(SELF + ".crt");
+        if (revoked.getBasicConstraints() >= 0) {
+            throw new IOException(
+                    file + " is an authority's certificate, not a client's or a node's");
+        }
+        if (Files.exists(own) && revoked.equals(PemFiles.certificates(own).getFirst())) {
+            throw new IOException(file + " is this node's own: it would shut itself out");
+        }
+        var by = isBy(revoked, NODES) ? NODES : CLIENTS;
+        if (!isBy(revoked, by)) {
+            throw new IOException(file + " was not made with the keys in " + folder);
+        }
+        try {
+            var list = PemFiles.text("X509 CRL", issuer(by).revoke(revoked));
+            revoked().write(serial(revoked) + ".crl", list.getBytes(StandardCharsets.US_ASCII));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("no list could be signed: " + e.getMessage(), e);
+        }
+        return String.valueOf(Tls.commonName(new X509Certificate[] {revoked}));
     }
 
     /// Lets one new member in, within a time.

@@ -22,6 +22,15 @@ final class CurrentTrust extends X509ExtendedTrustManager {
         now = next;
     }
 
+    boolean isRevoked(X509Certificate[] chain) {
+        try {
+            now.revoked.check(chain);
+            return false;
+        } catch (CertificateException e) {
+            return true;
+        }
+    }
+
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
             throws CertificateException {

@@ -140,11 +140,29 @@ record Issuer(X509Certificate certificate, PrivateKey key) {
                         Der.of(
                                 Der.AROUND + 3,
                                 Der.of(Der.SEQUENCE, extensions.toArray(byte[][]::new))));
+        return parse(signed(content, by));
+    }
+
+    /// A list of revoked certificates with this one alone. It never runs out.
+    byte[] revoke(X509Certificate revoked) throws GeneralSecurityException {
+        var now = Der.time(Instant.now());
+        var serial = Der.of(Der.INTEGER, revoked.getSerialNumber().toByteArray());
+        var content =
+                Der.of(
+                        Der.SEQUENCE,
+                        ECDSA_SHA256,
+                        certificate.getSubjectX500Principal().getEncoded(),
+                        now,
+                        Der.time(certificate.getNotAfter().toInstant()),
+                        Der.of(Der.SEQUENCE, Der.of(Der.SEQUENCE, serial, now)));
+        return signed(content, key);
+    }
+
+    private static byte[] signed(byte[] content, PrivateKey by) throws GeneralSecurityException {
         var signature = Signature.getInstance("SHA256withECDSA");
         signature.initSign(by);
         signature.update(content);
-        var whole = Der.of(Der.SEQUENCE, content, ECDSA_SHA256, Der.bits(signature.sign()));
-        return parse(whole);
+        return Der.of(Der.SEQUENCE, content, ECDSA_SHA256, Der.bits(signature.sign()));
     }
 
     static X509Certificate parse(byte[] certificate) throws GeneralSecurityException {

@@ -8,6 +8,9 @@ public interface Monitors {
 
     Monitors ANYBODY = (_, _, _) -> true;
 
+    /// What the others are told.
+    String FOR_WHOM = "for users with the role root or monitor";
+
     /// @param authorization HTTP's header
     /// @param operator [OperatorKey#HEADER]
     /// @param from the client's address

@@ -1,5 +1,6 @@
 package dev.mainstay.server.security;
 
+import dev.mainstay.consensus.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -98,6 +99,16 @@ final class PemFiles {
         }
     }
 
+    /// Writes a file whole or not at all, and the folder for it if there is none.
+    static void keep(Path folder, String name, byte[] content) throws IOException {
+        if (!Files.exists(folder)) {
+            giveAway(Files.createDirectories(folder));
+            DurableFiles.syncDirectory(folder.resolve(".."));
+        }
+        DurableFiles.replace(folder.resolve(name), content);
+        giveAway(folder.resolve(name));
+    }
+
     static String text(X509Certificate certificate) throws CertificateException {
         return text("CERTIFICATE", certificate.getEncoded());
     }
@@ -106,7 +117,7 @@ final class PemFiles {
         return text("PRIVATE KEY", key.getEncoded());
     }
 
-    private static String text(String type, byte[] content) {
+    static String text(String type, byte[] content) {
         var lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
         return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(type, lines, type);
     }

@@ -12,13 +12,30 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Certificates that their authorities have taken back, from a PEM file of their lists.
+/// Certificates that their authorities have taken back, from PEM files of their lists.
 record Revocations(List<X509CRL> lists) {
 
-    static final Revocations NONE = new Revocations(List.of());
-
     /// @param authorities whose lists are believed
-    static Revocations read(Path file, List<X509Certificate> authorities) throws IOException {
+    static Revocations read(Tls.Pems files, List<X509Certificate> authorities) throws IOException {
+        var believed = new ArrayList<X509CRL>();
+        var given = files.revoked();
+        for (var list : given == null ? List.<X509CRL>of() : lists(given)) {
+            if (!isBy(list, authorities)) {
+                throw new IOException(
+                        "%s has a list that none of our authorities signed: %s"
+                                .formatted(given, list.getIssuerX500Principal().getName()));
+            }
+            believed.add(list);
+        }
+        var own = files.revokedFolder();
+        for (var file : own == null ? List.<Path>of() : new RevokedFolder(own).files()) {
+            // Lists outlive the authority that signed them.
+            lists(file).stream().filter(list -> isBy(list, authorities)).forEach(believed::add);
+        }
+        return new Revocations(List.copyOf(believed));
+    }
+
+    static List<X509CRL> lists(Path file) throws IOException {
         var lists = new ArrayList<X509CRL>();
         try {
             var bytes = new ByteArrayInputStream(PemFiles.read(file));
@@ -31,14 +48,11 @@ record Revocations(List<X509CRL> lists) {
         if (lists.isEmpty()) {
             throw new IOException(file + " has no list of revoked certificates in PEM form");
         }
-        for (var list : lists) {
-            if (authorities.stream().noneMatch(authority -> isBy(list, authority))) {
-                throw new IOException(
-                        "%s has a list that none of our authorities signed: %s"
-                                .formatted(file, list.getIssuerX500Principal().getName()));
-            }
-        }
-        return new Revocations(List.copyOf(lists));
+        return lists;
+    }
+
+    private static boolean isBy(X509CRL list, List<X509Certificate> authorities) {
+        return authorities.stream().anyMatch(authority -> isBy(list, authority));
     }
 
     private static boolean isBy(X509CRL list, X509Certificate authority) {

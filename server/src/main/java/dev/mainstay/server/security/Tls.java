@@ -39,28 +39,35 @@ public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
     /// Who reconnects after that shows its certificate again, which may no longer be taken.
-    private static final int SESSION_SECONDS = 30;
+    public static final int SESSION_SECONDS = 30;
 
     private static final char[] NO_PASSWORD = {};
 
     /// @param clientCa who vouches for clients; null if they need no certificate
     /// @param memberCa who vouches for members; null if those who vouch for clients do
     /// @param revoked lists of certificates that are taken no more; null without
+    /// @param revokedFolder a [RevokedFolder] with more of them, which need not exist
     public record Pems(
             Path certificate,
             Path key,
             @Nullable Path clientCa,
             @Nullable Path memberCa,
-            @Nullable Path revoked) {
+            @Nullable Path revoked,
+            @Nullable Path revokedFolder) {
 
         public Pems(Path certificate, Path key, @Nullable Path clientCa) {
-            this(certificate, key, clientCa, null, null);
+            this(certificate, key, clientCa, null, null, null);
         }
 
         private List<FileTime> times() throws IOException {
             var times = new ArrayList<FileTime>();
             for (var file : new @Nullable Path[] {certificate, key, clientCa, memberCa, revoked}) {
                 if (file != null) {
+                    times.add(Files.getLastModifiedTime(file));
+                }
+            }
+            if (revokedFolder != null) {
+                for (var file : new RevokedFolder(revokedFolder).files()) {
                     times.add(Files.getLastModifiedTime(file));
                 }
             }
@@ -117,8 +124,7 @@ public final class Tls {
         var members = files.memberCa == null ? clients : PemFiles.certificates(files.memberCa);
         var all = new ArrayList<>(members);
         all.addAll(clients);
-        var revoked =
-                files.revoked == null ? Revocations.NONE : Revocations.read(files.revoked, all);
+        var revoked = Revocations.read(files, all);
         return new Content(
                 keys,
                 new CurrentTrust.Trust(trust(all), revoked),
@@ -240,10 +246,10 @@ public final class Tls {
         } catch (CertificateException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
                 if (cause instanceof CertificateExpiredException) {
-                    return true;
+                    return !by.isRevoked(chain);
                 }
             }
-            LOG.debug("a certificate is not taken", e);
+            LOG.debug("a certificate is not taken: {}", e.getMessage());
             return false;
         }
     }

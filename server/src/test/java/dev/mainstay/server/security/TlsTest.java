@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.security.cert.X509Certificate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,5 +53,58 @@ class TlsTest {
         Files.setLastModifiedTime(node.key(), FileTime.fromMillis(1));
         tls.look();
         assertThat(shown(tls)).isEqualTo("CN=next");
+    }
+
+    private static boolean isTaken(Tls.Pems whose, Tls by) throws IOException {
+        return by.isTrusted(
+                PemFiles.certificates(whose.certificate()).toArray(X509Certificate[]::new));
+    }
+
+    @Test
+    void aGivenListOfRevoked_counts_ifOneOfOurAuthoritiesSignedIt() throws IOException {
+        var ours = new OwnAuthority(folder.resolve("ours"));
+        var gone = ours.client("gone");
+        var _ = ours.authority().revoke(gone.certificate());
+        var list = ours.authority().revoked().files().getFirst();
+        var node = ours.first();
+        var tls =
+                Tls.open(
+                        new Tls.Pems(
+                                node.certificate(), node.key(), node.clientCa(), null, list, null));
+
+        assertThat(isTaken(gone, tls)).isFalse();
+        assertThat(isTaken(ours.client("stays"), tls)).isTrue();
+        var other = new OwnAuthority(folder.resolve("other")).first();
+        var foreign =
+                new Tls.Pems(other.certificate(), other.key(), other.clientCa(), null, list, null);
+        assertThatThrownBy(() -> Tls.open(foreign))
+                .hasMessageContaining("none of our authorities signed");
+    }
+
+    /// As after a restore, or once an old authority counts for nothing.
+    @Test
+    void listsOfAnotherAuthority_inTheOwnFolder_stopNothing() throws IOException {
+        var before = new OwnAuthority(folder.resolve("before"));
+        var _ = before.authority().revoke(before.client("gone").certificate());
+        var name = before.authority().revoked().names().getFirst();
+        var ours = new OwnAuthority(folder.resolve("ours"));
+        ours.authority().revoked().write(name, before.authority().revoked().read(name));
+
+        assertThat(isTaken(ours.client("gone"), Tls.open(ours.first()))).isTrue();
+    }
+
+    @Test
+    void anAuthority_revokesNeitherItself_norItsNode_norStrangers() throws IOException {
+        var ours = new OwnAuthority(folder);
+        var stranger = new OwnAuthority(folder.resolve("other")).client("app").certificate();
+        var authority = ours.authority();
+
+        assertThatThrownBy(() -> authority.revoke(folder.resolve("tls/ca.crt")))
+                .hasMessageContaining("is an authority's certificate");
+        assertThatThrownBy(() -> authority.revoke(ours.first().certificate()))
+                .hasMessageContaining("this node's own");
+        assertThatThrownBy(() -> authority.revoke(stranger))
+                .hasMessageContaining("was not made with the keys");
+        assertThat(authority.revoked().names()).isEmpty();
     }
 }

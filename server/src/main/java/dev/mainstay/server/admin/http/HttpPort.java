@@ -8,15 +8,14 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.Monitors;
 import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.SparingAudit;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.Metrics;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.X509Certificate;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -47,18 +46,15 @@ public final class HttpPort implements AutoCloseable {
     private final Gateway gateway;
     private final Metrics metrics;
     private final Pages pages;
-    private final NodeConfig.Security security;
-    private final Monitors monitors;
-    private final boolean isEncrypted;
+    private final Onlookers onlookers;
+    private final SparingAudit audit = new SparingAudit();
 
     private HttpPort(NodeConfig config, Gateway gateway, Metrics metrics, Guards guards)
             throws IOException {
         this.gateway = gateway;
         this.metrics = metrics;
         this.pages = new Pages(gateway, config);
-        this.security = config.security();
-        this.monitors = guards.monitors;
-        this.isEncrypted = guards.tls != null;
+        this.onlookers = new Onlookers(config.security(), guards.monitors, guards.tls);
         bound(config.http().connectionsMax());
         var listen = config.listen();
         server = server(new InetSocketAddress(listen.host(), listen.httpPort()), guards.tls);
@@ -81,15 +77,15 @@ public final class HttpPort implements AutoCloseable {
     /// Who may look, and how.
     ///
     /// @param tls null for plain text
-    public record Guards(Monitors monitors, @Nullable SSLContext tls) {}
+    public record Guards(Monitors monitors, @Nullable Tls tls) {}
 
-    private static HttpServer server(InetSocketAddress address, @Nullable SSLContext tls)
+    private static HttpServer server(InetSocketAddress address, @Nullable Tls tls)
             throws IOException {
         if (tls == null) {
             return HttpServer.create(address, 0);
         }
         var secure = HttpsServer.create(address, 0);
-        secure.setHttpsConfigurator(new Asking(tls));
+        secure.setHttpsConfigurator(new Asking(tls.context()));
         return secure;
     }
 
@@ -137,18 +133,15 @@ public final class HttpPort implements AutoCloseable {
         if (!isLook(exchange.getRequestMethod())) {
             return refusal(405, "only GET, HEAD and OPTIONS");
         }
-        if (TELLING.contains(path)
-                && security.isStranger(exchange.getRemoteAddress().getAddress())) {
-            if (!isEncrypted) {
-                return refusal(403, "not without TLS: the gRPC port has /metrics by https");
+        var who = onlooker(exchange);
+        var objection = onlookers.objection(who);
+        if (objection != null && TELLING.contains(path)) {
+            audit.refused(
+                    "http", "", who.address().getHostAddress(), path + ": " + objection.why());
+            if (objection.status() == 401) {
+                exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"mainstay\"");
             }
-            if (!isKnown(exchange)) {
-                return refusal(403, "only with a certificate");
-            }
-        }
-        if (TELLING.contains(path) && !isAdmitted(exchange)) {
-            exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"mainstay\"");
-            return refusal(401, "for users with the role root or monitor");
+            return refusal(objection.status(), objection.why());
         }
         return switch (path) {
             case "/metrics" -> new Answer(200, PROMETHEUS, metrics.scrape());
@@ -156,33 +149,21 @@ public final class HttpPort implements AutoCloseable {
             case "/cluster" -> new Answer(200, JSON, pages.cluster());
             case "/history" -> new Answer(200, JSON, pages.history());
             case "/config" -> new Answer(200, JSON, "{}");
-            default -> check(path, uri.getRawQuery());
+            default -> check(path, uri.getRawQuery(), objection == null);
         };
     }
 
-    /// By a certificate; where passwords are asked for, these will do.
-    private boolean isKnown(HttpExchange exchange) throws InterruptedException {
-        var from = exchange.getRemoteAddress().getAddress().getHostAddress();
-        return security.clientCa() == null
-                || (exchange instanceof HttpsExchange secure
-                        && isGuest(Tls.shown(secure.getSSLSession())))
-                || !monitors.admit(null, null, from);
-    }
-
-    /// Who has a token may join, and do nothing else.
-    private static boolean isGuest(X509Certificate @Nullable [] shown) {
-        return shown != null && !JoinToken.isShown(shown);
-    }
-
-    private boolean isAdmitted(HttpExchange exchange) throws InterruptedException {
+    private static Onlookers.Onlooker onlooker(HttpExchange exchange) {
         var headers = exchange.getRequestHeaders();
-        return monitors.admit(
+        return new Onlookers.Onlooker(
+                exchange.getRemoteAddress().getAddress(),
+                exchange instanceof HttpsExchange secure ? Tls.shown(secure.getSSLSession()) : null,
                 headers.getFirst("Authorization"),
-                headers.getFirst(OperatorKey.HEADER),
-                exchange.getRemoteAddress().getAddress().getHostAddress());
+                headers.getFirst(OperatorKey.HEADER));
     }
 
-    private Answer check(String path, @Nullable String rawQuery) {
+    /// @param isTelling whether who asks may see `/patroni`
+    private Answer check(String path, @Nullable String rawQuery, boolean isTelling) {
         var check = Check.find(path);
         var query = Query.parse(rawQuery);
         if (check.isEmpty()) {
@@ -193,7 +174,8 @@ public final class HttpPort implements AutoCloseable {
         }
         var health = new Health(gateway);
         boolean isYes = health.isYes(check.get(), query.get());
-        return new Answer(isYes ? 200 : 503, JSON, pages.node(health));
+        return new Answer(
+                isYes ? 200 : 503, JSON, isTelling ? pages.node(health) : Pages.brief(health));
     }
 
     private static boolean isLook(String method) {

@@ -40,13 +40,22 @@ final class Pages {
         return packaged == null ? "unpackaged" : packaged;
     }
 
+    /// What a health check tells those who may not see `/patroni`.
+    static String brief(Health health) {
+        return json(Map.of("state", health.state(), "role", role(health)));
+    }
+
+    private static String role(Health health) {
+        return health.leads() ? "primary" : "replica";
+    }
+
     /// This node, as on `/patroni` and under every health check.
     String node(Health health) {
         var standing = health.standing();
         var page = new LinkedHashMap<String, Object>();
         page.put("state", health.state());
         page.put("postmaster_start_time", TIME.format(started));
-        page.put("role", health.leads() ? "primary" : "replica");
+        page.put("role", role(health));
         page.put("xlog", xlog(health));
         page.put("timeline", standing.term());
         if (!standing.isLeader()) {

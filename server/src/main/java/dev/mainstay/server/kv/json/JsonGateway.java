@@ -6,6 +6,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.security.Monitors;
 import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.SparingAudit;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -33,6 +34,10 @@ import org.slf4j.LoggerFactory;
 /// them. Runs on the connections' event loops and keeps nothing between requests.
 public final class JsonGateway {
 
+    /// Tells the services the address of whom a call is made for.
+    public static final Metadata.Key<String> CLIENT =
+            Metadata.Key.of("mainstay-json-client", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
 
     private static final String VERSION = "{\"etcdserver\":\"3.5.21\",\"etcdcluster\":\"3.5.0\"}";
@@ -53,6 +58,7 @@ public final class JsonGateway {
     private final Supplier<String> metrics;
     private final int messageBytesMax;
     private final Monitors monitors;
+    private final SparingAudit audit = new SparingAudit();
 
     /// Answers; as much as of gRPC's: the largest of them fits.
     private final ByteLimit unread = new ByteLimit(48L << 20);
@@ -146,6 +152,7 @@ public final class JsonGateway {
             @Nullable String authorization, @Nullable String operator, Reply reply) {
         try {
             if (!monitors.admit(authorization, operator, reply.client())) {
+                audit.refused("etcd", "", reply.client(), "/metrics: " + Monitors.FOR_WHOM);
                 reply.loop().execute(() -> reply.text(HttpResponseStatus.UNAUTHORIZED));
                 return;
             }
@@ -165,7 +172,7 @@ public final class JsonGateway {
             for (var message : messages) {
                 refuseIfTooLarge(message);
             }
-            JsonCall.start(services, method, headers(request), messages, unread, reply);
+            JsonCall.start(services, method, headers(request, reply), messages, unread, reply);
         } catch (InvalidProtocolBufferException e) {
             refuse(Status.INVALID_ARGUMENT.withDescription(e.getMessage()), reply);
         } catch (TooLargeException e) {
@@ -207,8 +214,9 @@ public final class JsonGateway {
         reply.json(Codes.http(status.getCode()), Codes.body(status));
     }
 
-    private static Metadata headers(FullHttpRequest request) {
+    private static Metadata headers(FullHttpRequest request, Reply reply) {
         var headers = new Metadata();
+        headers.put(CLIENT, reply.client());
         var token = request.headers().get(HttpHeaderNames.AUTHORIZATION);
         if (token != null) {
             headers.put(TOKEN, token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);

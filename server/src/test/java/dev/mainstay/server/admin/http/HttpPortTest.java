@@ -154,6 +154,7 @@ class HttpPortTest {
         assertThat(page.getString("patroni.name")).isEqualTo("n0");
         assertThat(page.getString("mainstay.leader")).isEqualTo("n0");
         assertThat(page.getLong("mainstay.revision")).isEqualTo(5);
+        assertThat(page("/health").getString("patroni.name")).isEqualTo("n0");
     }
 
     @Test
@@ -183,6 +184,25 @@ class HttpPortTest {
     @Test
     void metrics_areText() throws Exception {
         assertThat(assertStatus(200, "GET", "/metrics")).contains("jvm_memory_used_bytes");
+    }
+
+    @Test
+    void whoMayNotLook_hearsOnlyStateAndRole() throws Exception {
+        port.close();
+        port =
+                HttpPort.open(
+                        config,
+                        gateway,
+                        new Metrics(),
+                        new HttpPort.Guards((_, _, _) -> false, null));
+        gateway.become(Role.LEADER, true, SELF, 9);
+
+        for (var path : List.of("/metrics", "/patroni", "/cluster", "/history", "/config")) {
+            assertStatus(401, "GET", path);
+        }
+        assertThat(page("/health").root().unwrapped())
+                .isEqualTo(Map.of("state", "running", "role", "primary"));
+        assertThat(assertStatus(503, "GET", "/replica")).doesNotContain("n0");
     }
 
     private void assertYes(String... paths) throws Exception {

@@ -1,0 +1,48 @@
+package dev.mainstay.server.security;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// A cluster's own authority in a folder, with the node that keeps its keys and those whom it lets
+/// in. All are for 127.0.0.1.
+public final class OwnAuthority {
+
+    private final Path folder;
+    private final Authority authority;
+    private final Tls.Pems first;
+
+    public OwnAuthority(Path folder) throws IOException {
+        this.folder = folder;
+        authority = Authority.found(Files.createDirectories(folder));
+        first = authority.certify("n0", "127.0.0.1");
+    }
+
+    public Authority authority() {
+        return authority;
+    }
+
+    public Tls.Pems first() {
+        return first;
+    }
+
+    public Tls.Pems member(String name) throws IOException {
+        var keys = Authority.newKeys();
+        var said = authority.vouch(name, "127.0.0.1", keys.getPublic().getEncoded());
+        var directory = Files.createDirectory(folder.resolve(name));
+        return Authority.adopt(directory, said, keys.getPrivate()).certify(name, "127.0.0.1");
+    }
+
+    public Tls.Pems client(String name) throws IOException {
+        var out = folder.resolve(name);
+        authority.admit(name, out);
+        return new Tls.Pems(
+                out.resolve(name + ".crt"), out.resolve(name + ".key"), out.resolve("ca.crt"));
+    }
+
+    /// And lets a node read its files again.
+    public void revoke(Tls.Pems whose, Tls node) throws IOException {
+        var _ = authority.revoke(whose.certificate());
+        node.look();
+    }
+}
