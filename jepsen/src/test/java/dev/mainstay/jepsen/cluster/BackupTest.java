@@ -11,6 +11,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -38,12 +40,14 @@ class BackupTest {
             Await.until(
                     "some writes", SOON, () -> writer.acknowledged.get() > 50 || writer.failed());
             acknowledgedBefore = writer.acknowledged.get();
-            cluster.backUp(0, busy);
+            backUpAtAKnownIndex(cluster, writer, busy);
             sentAfter = writer.acknowledged.get() + 1;
             writer.isOver.set(true);
             thread.join();
             assertThat(writer.failure.get()).isNull();
 
+            // A restore refuses a state of which this is not the digest.
+            assertThat(digestIn(busy)).isEqualTo(writer.digests.get(indexIn(busy)));
             cluster.backUp(0, quiet);
             var digest = Digests.atOneIndex(cluster, SOON).getFirst();
             assertThat(digestIn(quiet)).isEqualTo(digest.getState());
@@ -59,11 +63,35 @@ class BackupTest {
         }
     }
 
+    /// The node writes entries of its own too, after which nobody has asked it for its digest.
+    private static void backUpAtAKnownIndex(MainstayCluster cluster, Writer writer, Path file)
+            throws IOException {
+        do {
+            Files.deleteIfExists(file);
+            cluster.backUp(0, file);
+            long index = indexIn(file);
+            Await.until(
+                    "a later write",
+                    SOON,
+                    () -> writer.failed() || writer.digests.ceilingKey(index) != null);
+        } while (!writer.failed() && !writer.digests.containsKey(indexIn(file)));
+    }
+
     private static long digestIn(Path backup) throws IOException {
+        return HexFormat.fromHexDigitsToLong(said(backup, "digest "));
+    }
+
+    private static long indexIn(Path backup) throws IOException {
+        return Long.parseLong(said(backup, "index "));
+    }
+
+    private static String said(Path backup, String word) throws IOException {
         // The header is text, what follows is not.
         try (var lines = Files.lines(backup, StandardCharsets.ISO_8859_1)) {
-            var line = lines.filter(l -> l.startsWith("digest ")).findFirst().orElseThrow();
-            return HexFormat.fromHexDigitsToLong(line.substring("digest ".length()));
+            return lines.filter(l -> l.startsWith(word))
+                    .findFirst()
+                    .orElseThrow()
+                    .substring(word.length());
         }
     }
 
@@ -91,12 +119,20 @@ class BackupTest {
         private final AtomicBoolean isOver = new AtomicBoolean();
         private final AtomicReference<Exception> failure = new AtomicReference<>();
 
+        /// The member's own, after each write, by log index.
+        private final NavigableMap<Long, Long> digests = new ConcurrentSkipListMap<>();
+
         Writer(MainstayCluster cluster) {
             this.cluster = cluster;
         }
 
         boolean failed() {
             return failure.get() != null;
+        }
+
+        private void noteDigest() {
+            var now = Digests.atOneIndex(cluster, SOON).getFirst();
+            digests.put(now.getIndex(), now.getState());
         }
 
         @Override
@@ -108,7 +144,9 @@ class BackupTest {
                 while (!isOver.get()) {
                     int next = acknowledged.get() + 1;
                     statement.execute("INSERT INTO written VALUES (" + next + ")");
+                    noteDigest();
                     keys.put("k" + next, "");
+                    noteDigest();
                     acknowledged.set(next);
                 }
             } catch (SQLException | RuntimeException e) {
