@@ -109,6 +109,7 @@ public final class EtcdCluster implements KvCluster {
         line.add("--listen-peer-urls=" + peerUrl(node));
         line.add("--initial-advertise-peer-urls=" + peerUrl(node));
         line.add("--initial-cluster=" + everyone(nodes));
+        line.add("--bcrypt-cost=4");
         line.add("--log-level=error");
         var journal = Files.createDirectories(home).resolve("n" + node + ".out").toFile();
         return new ProcessBuilder(line)

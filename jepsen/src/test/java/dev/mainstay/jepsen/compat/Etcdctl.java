@@ -91,6 +91,7 @@ final class Etcdctl {
         }
         return switch (name) {
             case "file" -> file.toString();
+            case "first" -> cluster.endpoint(0);
             case "leader" -> cluster.endpoint(cluster.awaitLeader());
             case "follower" -> cluster.endpoint(cluster.follower());
             case "follower.id" -> Long.toHexString(standingOfFollower().member());

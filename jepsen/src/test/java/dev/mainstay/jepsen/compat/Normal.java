@@ -26,7 +26,7 @@ final class Normal {
                     rule("(?m)^\\{\"level\".*\\n", ""),
                     rule(
                             "\"(cluster_id|member_id|raft_term|raftTerm|raftIndex|raftAppliedIndex"
-                                    + "|leader|dbSize|dbSizeInUse|hash|ttl)\":\\d+",
+                                + "|leader|dbSize|dbSizeInUse|totalKey|totalSize|hash|ttl)\":\\d+",
                             "\"$1\":<n>"),
                     rule(
                             "\"(ClusterID|MemberID|RaftTerm|RaftIndex|RaftAppliedIndex|Leader"
