@@ -253,7 +253,7 @@ final class Dependencies {
     private record Moment(long place, Txn txn, boolean isEnd) {}
 
     /// Joins each with those acknowledged before it began, less those that another of them began
-    /// after: there are never more of these than clients.
+    /// after. Nothing leads to one that may be old; but what it saw was there when it ended.
     private void addRealtime() {
         List<Moment> moments = new ArrayList<>();
         for (var txn : committed()) {
@@ -270,7 +270,7 @@ final class Dependencies {
             if (moment.isEnd()) {
                 before.getOrDefault(txn, List.of()).forEach(frontier::remove);
                 frontier.add(txn);
-            } else {
+            } else if (!moment.txn().mayBeOld()) {
                 before.put(txn, List.copyOf(frontier));
                 frontier.forEach(other -> add(other, txn, REALTIME, null));
             }

@@ -15,6 +15,9 @@ import java.util.TreeMap;
 ///
 /// A transaction of unknown outcome is taken to have committed if anybody saw an append of it, and
 /// not to have happened otherwise.
+///
+/// Calls are `txn`, or `look` for one that reads what a node has: that may miss what was
+/// acknowledged before it began, and is held to all the rest of the level.
 public final class ListAppend implements Checker {
 
     private static final int SHOWN_PER_NAME = 5;

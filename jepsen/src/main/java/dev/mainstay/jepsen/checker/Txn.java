@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param micros in their order; of a transaction that did not end well, the appends only
 record Txn(int id, Op op, List<Micro> micros) {
 
+    private static final String LOOK = "look";
+
     sealed interface Micro {
         Object key();
     }
@@ -27,7 +29,8 @@ record Txn(int id, Op op, List<Micro> micros) {
     record Append(Object key, Object element) implements Micro {}
 
     static Txn of(int id, Op op) {
-        if (!op.function().equals("txn") || !(op.value() instanceof List<?> value)) {
+        if (!(op.function().equals("txn") || op.function().equals(LOOK))
+                || !(op.value() instanceof List<?> value)) {
             throw new IllegalArgumentException("no transaction over lists: " + op);
         }
         List<Micro> micros = new ArrayList<>();
@@ -48,6 +51,11 @@ record Txn(int id, Op op, List<Micro> micros) {
             }
         }
         return new Txn(id, op, List.copyOf(micros));
+    }
+
+    /// Whether it only reads, and was promised a state that once was, not the newest.
+    boolean mayBeOld() {
+        return op.function().equals(LOOK);
     }
 
     boolean isOk() {

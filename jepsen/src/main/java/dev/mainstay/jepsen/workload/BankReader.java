@@ -13,9 +13,6 @@ import java.util.function.Function;
 /// new client: only one connection promises that time goes forwards.
 final class BankReader implements Worker {
 
-    /// Instead of a node's number.
-    static final int LEADER = -1;
-
     private static final Attempt NO_LEADER =
             new Attempt(
                     Event.Type.FAIL,
@@ -23,23 +20,35 @@ final class BankReader implements Worker {
 
     private final Place place;
     private final BankTables tables;
-    private final boolean isStrict;
     private final About about;
     private final double perSecond;
     private final SqlLink link;
     private Client client;
 
-    BankReader(Place place, BankTables tables, int node, double perSecond) {
+    private BankReader(
+            Place place, BankTables tables, About about, SqlLink link, double perSecond) {
         this.place = place;
         this.tables = tables;
-        this.isStrict = node == LEADER;
-        this.about = isStrict ? About.NOTHING.withMode("strict") : Place.at(node, "local");
+        this.about = about;
         this.perSecond = perSecond;
-        this.link =
-                isStrict
-                        ? SqlLink.toLeader(place.site(), Connection.TRANSACTION_READ_COMMITTED)
-                        : SqlLink.toNode(place.site(), node);
+        this.link = link;
         this.client = place.client();
+    }
+
+    static BankReader ofLeader(Place place, BankTables tables, double perSecond) {
+        var link = SqlLink.toLeader(place.site(), Connection.TRANSACTION_READ_COMMITTED);
+        return new BankReader(place, tables, About.NOTHING.withMode("strict"), link, perSecond);
+    }
+
+    /// In the mode that is the default there, which promises at least as much.
+    static BankReader local(Place place, BankTables tables, int node, double perSecond) {
+        var link = SqlLink.toNode(place.site(), node);
+        return new BankReader(place, tables, Place.at(node, "local"), link, perSecond);
+    }
+
+    static BankReader strict(Place place, BankTables tables, int node, double perSecond) {
+        var link = SqlLink.toNode(place.site(), node, "ha.read_mode=strict");
+        return new BankReader(place, tables, Place.at(node, "strict"), link, perSecond);
     }
 
     @Override
@@ -55,7 +64,7 @@ final class BankReader implements Worker {
 
     private BankTables.Seen seen() {
         var seen = link.run(tables::read);
-        if (isStrict && seen.isStandby()) {
+        if (about.node().isEmpty() && seen.isStandby()) {
             link.close();
             throw new SqlFailure(NO_LEADER);
         }

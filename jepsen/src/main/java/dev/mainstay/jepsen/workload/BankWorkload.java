@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 /// balances.
 ///
 /// `transfer` of `[id, from, to, amount, version of from, version of to]`, of which the answer
-/// tells the last two; `read` of `[[balance, …], [version, …]]`, `strict` from the leader; at the
-/// end, from each node, `ledger` of all transfers.
+/// tells the last two; `read` of `[[balance, …], [version, …]]`, `local` and `strict` from each
+/// node and `strict` from the leader; at the end, from each node, `ledger` of all transfers.
 final class BankWorkload implements Workload {
 
     private static final int ACCOUNTS = 8;
@@ -25,6 +25,7 @@ final class BankWorkload implements Workload {
     private static final int AMOUNT_MAX = 30;
     private static final double TRANSFERS_PER_SECOND = 5;
     private static final double READS_PER_SECOND = 4;
+    private static final double STRICT_READS_PER_SECOND = 2;
 
     private final AtomicLong transfers = new AtomicLong();
     private final boolean isTidy;
@@ -78,16 +79,17 @@ final class BankWorkload implements Workload {
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
             workers.add(teller(place, tables, node));
-            workers.add(new BankReader(place, tables, node, READS_PER_SECOND));
+            workers.add(BankReader.local(place, tables, node, READS_PER_SECOND));
+            workers.add(BankReader.strict(place, tables, node, STRICT_READS_PER_SECOND));
         }
-        workers.add(new BankReader(place, tables, BankReader.LEADER, READS_PER_SECOND));
+        workers.add(BankReader.ofLeader(place, tables, STRICT_READS_PER_SECOND));
         return workers;
     }
 
     private Worker teller(Place place, BankTables tables, int who) {
         var client = place.client();
         var random = place.random(who);
-        var link = SqlLink.toLeader(place.site(), Connection.TRANSACTION_READ_COMMITTED);
+        var link = SqlLink.ofWriter(place.site(), who, Connection.TRANSACTION_READ_COMMITTED);
         return new SteppingWorker(
                 TRANSFERS_PER_SECOND, () -> transfer(tables, client, link, random), link::close);
     }
@@ -112,11 +114,11 @@ final class BankWorkload implements Workload {
         var place = new Place(site, name());
         var tables = new BankTables(site);
         List<Long> last;
-        try (var leader = new BankReader(place, tables, BankReader.LEADER, 1)) {
+        try (var leader = BankReader.ofLeader(place, tables, 1)) {
             last = SqlLink.insist(leader::read);
         }
         for (var node = 0; node < site.nodes(); node++) {
-            try (var reader = new BankReader(place, tables, node, 1)) {
+            try (var reader = BankReader.local(place, tables, node, 1)) {
                 var _ = SqlLink.insist(() -> reader.read().filter(now -> isAsNew(now, last)));
                 var _ = SqlLink.insist(reader::ledger);
             }

@@ -16,10 +16,12 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /// As [AppendWorkload], but with arrays in a table, and transactions over SQL of one isolation
-/// level.
+/// level. Besides, every node is asked to `look` at all live lists as it has them: two nodes that
+/// showed commits in two orders would be a long fork.
 final class SqlAppendWorkload implements Workload {
 
     private static final double TRANSACTIONS_PER_SECOND = 6;
+    private static final double LOOKS_PER_SECOND = 1.5;
     private static final int KEYS_PER_FINAL_READ = 4;
 
     private final ListSteps lists = new ListSteps();
@@ -93,19 +95,12 @@ final class SqlAppendWorkload implements Workload {
         return SqlLink.toLeader(site, isolation.number);
     }
 
-    private void define(Site site, String... statements) throws InterruptedException {
-        try (var link = link(site)) {
-            var _ =
-                    SqlLink.insist(
-                            () -> Optional.of(link.run(c -> SqlText.execute(c, statements))));
-        }
-    }
-
     @Override
     public void begin(Site site) throws InterruptedException {
         var table = table(site);
-        define(
+        SqlText.define(
                 site,
+                table,
                 "drop table if exists " + table,
                 "create table %s (k bigint primary key, v bigint[] not null)".formatted(table));
     }
@@ -115,15 +110,55 @@ final class SqlAppendWorkload implements Workload {
         var place = new Place(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
-            var body = new Body(table(site), link(site), place.random(i));
+            var link = SqlLink.ofWriter(site, i, isolation.number);
+            var body = new Body(table(site), link, place.random(i));
             var client = place.client();
             workers.add(
                     new SteppingWorker(
-                            TRANSACTIONS_PER_SECOND,
-                            () -> transact(client, body),
-                            body.link()::close));
+                            TRANSACTIONS_PER_SECOND, () -> transact(client, body), link::close));
+            workers.add(new Onlooker(place, i));
         }
         return workers;
+    }
+
+    /// A new connection is a new client: only one connection promises that time goes forwards.
+    private final class Onlooker implements Worker {
+
+        private final Place place;
+        private final About about;
+        private final Body body;
+        private Client client;
+
+        Onlooker(Place place, int node) {
+            this.place = place;
+            about = Place.at(node, "local");
+            var link = SqlLink.looking(place.site(), node, isolation.number);
+            body = new Body(table(place.site()), link, place.random(node));
+            client = place.client();
+        }
+
+        @Override
+        public void step() throws InterruptedException {
+            if (!body.link().isOpen()) {
+                client = place.client();
+            }
+            var steps = lists.liveKeys().stream().map(key -> new Step(key, 0)).toList();
+            var _ =
+                    client.read(
+                            new Question("look", ListSteps.asked(steps), about),
+                            () -> body.look(steps),
+                            seen -> Reply.ok(seen, 0));
+        }
+
+        @Override
+        public double stepsPerSecond() {
+            return LOOKS_PER_SECOND;
+        }
+
+        @Override
+        public void close() {
+            body.link().close();
+        }
     }
 
     private void transact(Client client, Body body) throws InterruptedException {
@@ -152,13 +187,25 @@ final class SqlAppendWorkload implements Workload {
 
         /// Answers the steps with what was read.
         Object run(List<Step> steps) {
+            return run(steps, false);
+        }
+
+        /// The same of reads that may be old.
+        Object look(List<Step> steps) {
+            return run(steps, true);
+        }
+
+        private Object run(List<Step> steps, boolean mayBeOld) {
             return link.run(connection -> {
                 List<Object> tree = new ArrayList<>();
                 for (var step : steps) {
                     tree.add(
                             step.isAppend()
                                     ? append(connection, step)
-                                    : Reply.tree("r", step.key(), read(connection, step.key())));
+                                    : Reply.tree(
+                                            "r",
+                                            step.key(),
+                                            read(connection, step.key(), mayBeOld)));
                 }
                 return List.copyOf(tree);
             });
@@ -190,7 +237,8 @@ final class SqlAppendWorkload implements Workload {
 
         /// An old leader that knows that it does not lead any more may answer with the past, and
         /// says so.
-        private List<Long> read(Connection connection, long key) throws SQLException {
+        private List<Long> read(Connection connection, long key, boolean mayBeOld)
+                throws SQLException {
             var select =
                     ("select (select v from %s where k = ?),"
                                     + " current_setting('transaction_read_only')")
@@ -199,7 +247,7 @@ final class SqlAppendWorkload implements Workload {
                 statement.setLong(1, key);
                 try (var rows = statement.executeQuery()) {
                     var _ = rows.next();
-                    if ("on".equals(rows.getString(2))) {
+                    if (!mayBeOld && "on".equals(rows.getString(2))) {
                         throw new SQLException("the node does not lead any more", "25006");
                     }
                     var array = rows.getArray(1);
@@ -224,7 +272,7 @@ final class SqlAppendWorkload implements Workload {
             }
         }
         if (isTidy) {
-            define(site, "drop table " + table(site));
+            SqlText.atLeader(site, "drop table if exists " + table(site));
         }
     }
 

@@ -86,7 +86,8 @@ final class SqlCounterWorkload implements Workload {
     public List<Worker> workers(Site site) {
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
-            var hand = new Hand(new Place(site, name()));
+            var link = SqlLink.ofWriter(site, i, Connection.TRANSACTION_READ_COMMITTED);
+            var hand = new Hand(new Place(site, name()), link);
             var random = new Place(site, name()).random(i);
             workers.add(
                     new SteppingWorker(
@@ -104,9 +105,9 @@ final class SqlCounterWorkload implements Workload {
         private final String additions;
         private final String root;
 
-        Hand(Place place) {
+        Hand(Place place, SqlLink link) {
             client = place.client();
-            link = SqlLink.toLeader(place.site(), Connection.TRANSACTION_READ_COMMITTED);
+            this.link = link;
             counters = counters(place.site());
             additions = additions(place.site());
             root = place.root();
@@ -258,7 +259,8 @@ final class SqlCounterWorkload implements Workload {
 
     @Override
     public void finish(Site site) throws InterruptedException {
-        var hand = new Hand(new Place(site, name()));
+        var link = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED);
+        var hand = new Hand(new Place(site, name()), link);
         try {
             hand.finish();
         } finally {

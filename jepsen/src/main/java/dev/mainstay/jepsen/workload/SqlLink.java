@@ -1,5 +1,7 @@
 package dev.mainstay.jepsen.workload;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -7,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /// One client's connection by PostgreSQL's driver: opened when it is needed, given up when it broke
@@ -21,12 +24,19 @@ final class SqlLink implements AutoCloseable {
     private final int isolation;
     private @Nullable Connection connection;
 
-    private SqlLink(Site site, List<String> addresses, String role, int isolation) {
+    private SqlLink(
+            Site site, List<String> addresses, String role, int isolation, String... settings) {
+        var options = new StringJoiner(" ");
+        for (var setting : settings) {
+            options.add("-c " + setting);
+        }
         this.url =
                 "jdbc:postgresql://%s/postgres?user=postgres&targetServerType=%s"
                                 .formatted(String.join(",", addresses), role)
                         + "&connectTimeout=2&hostRecheckSeconds=0&socketTimeout="
-                        + Math.max(1, site.callTimeout().toSeconds());
+                        + Math.max(1, site.callTimeout().toSeconds())
+                        + "&options="
+                        + URLEncoder.encode(options.toString(), StandardCharsets.UTF_8);
         this.isolation = isolation;
     }
 
@@ -41,9 +51,33 @@ final class SqlLink implements AutoCloseable {
         return new SqlLink(site, all, "primary", isolation);
     }
 
+    /// For one of the clients that write, numbered from 0: every second one looks for the leader,
+    /// the others stay on a node of their own, whatever it is.
+    static SqlLink ofWriter(Site site, int who, int isolation) {
+        return who % 2 == 0
+                ? routed(site, who % site.nodes(), isolation)
+                : toLeader(site, isolation);
+    }
+
+    /// To this node, which reads and writes as the leader does.
+    static SqlLink routed(Site site, int node, int isolation) {
+        return to(site, node, isolation, "ha.route=leader");
+    }
+
+    /// To this node, for transactions that only read what it has.
+    static SqlLink looking(Site site, int node, int isolation) {
+        return to(site, node, isolation, "ha.read_mode=local", "default_transaction_read_only=on");
+    }
+
     /// To this node, whatever it is; each statement is a transaction.
-    static SqlLink toNode(Site site, int node) {
-        return new SqlLink(site, List.of(site.sqlAddress(node)), "any", STATEMENTS_ALONE);
+    ///
+    /// @param settings `name=value`, for the session
+    static SqlLink toNode(Site site, int node, String... settings) {
+        return to(site, node, STATEMENTS_ALONE, settings);
+    }
+
+    private static SqlLink to(Site site, int node, int isolation, String... settings) {
+        return new SqlLink(site, List.of(site.sqlAddress(node)), "any", isolation, settings);
     }
 
     /// Statements, without the commit.

@@ -73,7 +73,7 @@ final class SqlRulesWorkload implements Workload {
     private Worker clerk(Place place, RulesTables tables, int who) {
         var client = place.client();
         var random = place.random(who);
-        var link = SqlLink.toLeader(place.site(), Connection.TRANSACTION_READ_COMMITTED);
+        var link = SqlLink.ofWriter(place.site(), who, Connection.TRANSACTION_READ_COMMITTED);
         return new SteppingWorker(
                 CHANGES_PER_SECOND,
                 () -> {
@@ -123,7 +123,7 @@ final class SqlRulesWorkload implements Workload {
     private static Worker doctor(Place place, RulesTables tables, int who) {
         var client = place.client();
         var random = place.random(who + 100);
-        var link = SqlLink.toLeader(place.site(), Connection.TRANSACTION_SERIALIZABLE);
+        var link = SqlLink.ofWriter(place.site(), who + 2, Connection.TRANSACTION_SERIALIZABLE);
         return new SteppingWorker(
                 CHANGES_PER_SECOND,
                 () -> {

@@ -17,9 +17,7 @@ final class SqlText {
     ///
     /// @param table that is there afterwards
     static void define(Site site, String table, String... statements) throws InterruptedException {
-        try (var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED)) {
-            var _ = SqlLink.insist(() -> Optional.of(leader.run(c -> execute(c, statements))));
-        }
+        atLeader(site, statements);
         var exists = "select 1 where to_regclass('%s') is not null".formatted(table);
         for (var node = 0; node < site.nodes(); node++) {
             try (var link = SqlLink.toNode(site, node)) {
@@ -28,6 +26,13 @@ final class SqlText {
                                 Optional.of(link.run(c -> rows(c, exists)))
                                         .filter(found -> !found.isEmpty()));
             }
+        }
+    }
+
+    /// Sees to it that a leader carries them out, at least once.
+    static void atLeader(Site site, String... statements) throws InterruptedException {
+        try (var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED)) {
+            var _ = SqlLink.insist(() -> Optional.of(leader.run(c -> execute(c, statements))));
         }
     }
 

@@ -29,7 +29,8 @@ public final class Workloads {
                         SqlAppendWorkload::repeatableRead,
                         SqlAppendWorkload::readCommitted,
                         SqlRulesWorkload::new,
-                        SqlCounterWorkload::new)) {
+                        SqlCounterWorkload::new,
+                        SqlReadsWorkload::new)) {
             all.put(maker.get().name(), maker);
         }
         return all;

@@ -157,6 +157,37 @@ class ListAppendTest {
     }
 
     @Test
+    void aLook_mayBeOld_butNotOlderThanTheLastOfItsClient() {
+        assertValid(new Story().txn(0, a("x", 1)).look(1, r("x", 1)).look(2, r("x")));
+        assertConvicts(
+                "G-single-process",
+                Level.STRICT_SERIALIZABLE,
+                new Story().txn(0, a("x", 1)).look(1, r("x", 1)).look(1, r("x")));
+    }
+
+    @Test
+    void aLook_doesNotExcuseALaterTransaction() {
+        assertConvicts(
+                "G-single-realtime",
+                Level.STRICT_SERIALIZABLE,
+                new Story().txn(0, a("x", 1)).look(1, r("x")).txn(2, r("x")).txn(3, r("x", 1)));
+    }
+
+    @Test
+    void twoLooksThatSeeTwoWritesInTwoOrders_areALongFork() {
+        assertConvicts(
+                "G-nonadjacent",
+                Level.SNAPSHOT,
+                new Story()
+                        .begin(0, a("x", 1))
+                        .begin(1, a("y", 1))
+                        .ok(0)
+                        .ok(1)
+                        .look(2, r("x", 1), r("y"))
+                        .look(3, r("x"), r("y", 1)));
+    }
+
+    @Test
     void writeSkew_isG2_alsoIfNobodySawTheWrites() {
         var unseen =
                 new Story()

@@ -64,6 +64,24 @@ class ReadModesCheckerTest {
     }
 
     @Test
+    void writesThatCountThemselves_standForRevisions() {
+        var script =
+                new Script()
+                        .invoke(1, "write", tree("w", "put", "k", 7L, null))
+                        .ok(1, tree("w", "put", "k", 7L, 1L), 0)
+                        .invoke(
+                                2,
+                                "read",
+                                tree("r", 0L, null, null, null),
+                                About.node("n1").withMode("strict"))
+                        .ok(2, tree("r", 0L, -1L, tree(), 0L), 0);
+
+        assertThat(new CountedReadModes().check(script.history()).anomalies())
+                .extracting(Anomaly::name)
+                .containsExactly("stale-read");
+    }
+
+    @Test
     void aModeThatNeverAnswers_isNoPromiseKept() {
         var refused = put(1, 5);
         for (int i = 0; i < 60; i++) {

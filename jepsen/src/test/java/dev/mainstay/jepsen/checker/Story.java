@@ -70,6 +70,11 @@ final class Story {
         return begin(process, micros).ok(process, list(micros));
     }
 
+    /// Reads that may be old.
+    Story look(long process, Object... reads) {
+        return invoke(process, "look", unread(list(reads))).ok(process, list(reads));
+    }
+
     Story begin(long process, Object... micros) {
         return invoke(process, "txn", unread(list(micros)));
     }

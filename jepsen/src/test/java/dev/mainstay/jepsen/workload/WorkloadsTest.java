@@ -45,7 +45,8 @@ class WorkloadsTest {
                         "sql-append-repeatable",
                         "sql-append-committed",
                         "sql-rules",
-                        "sql-counter");
+                        "sql-counter",
+                        "sql-reads");
         for (var name : Workloads.names()) {
             var workload = Workloads.named(name);
 

@@ -1,0 +1,42 @@
+package dev.mainstay.jepsen.checker;
+
+import dev.mainstay.jepsen.history.Event;
+import dev.mainstay.jepsen.history.History;
+
+/// [ReadModesChecker] for calls whose answers have no revision. The writes count themselves, and
+/// each answer has that count as the fifth part of its value.
+///
+/// It is not written down as a revision, since [RevisionFloor] compares those of all workloads.
+public final class CountedReadModes implements Checker {
+
+    private static final int COUNT = 4;
+
+    private final Checker modes = new ReadModesChecker();
+
+    @Override
+    public String name() {
+        return modes.name();
+    }
+
+    @Override
+    public Verdict check(History history) {
+        return modes.check(
+                new History(history.events().stream().map(CountedReadModes::counted).toList()));
+    }
+
+    private static Event counted(Event event) {
+        if (event.type() != Event.Type.OK || event.process() == Event.NEMESIS) {
+            return event;
+        }
+        return new Event(
+                event.index(),
+                event.nanos(),
+                event.process(),
+                event.type(),
+                event.workload(),
+                event.function(),
+                event.value(),
+                event.failure(),
+                event.about().at(Tree.number(event.value(), COUNT), 0));
+    }
+}

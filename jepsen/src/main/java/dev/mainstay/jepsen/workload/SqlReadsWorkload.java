@@ -1,0 +1,264 @@
+package dev.mainstay.jepsen.workload;
+
+import dev.mainstay.jepsen.checker.Availability;
+import dev.mainstay.jepsen.checker.Checker;
+import dev.mainstay.jepsen.checker.CountedReadModes;
+import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.Failure;
+import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.workload.ReadsTables.Seen;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/// As [ReadsWorkload], but over SQL, in every `ha.read_mode`. Calls and values: [CountedReadModes].
+final class SqlReadsWorkload implements Workload {
+
+    private static final int KEYS = 4;
+    private static final int WRITERS = 2;
+    private static final double WRITES_PER_SECOND = 3;
+    private static final double READS_PER_SECOND = 4;
+    private static final long[] BOUNDS_MILLIS = {200, 500, 2000};
+    private static final List<String> STALE_ACTIONS = List.of("wait", "leader", "error");
+    private static final String TOO_STALE = "55000";
+    private static final long NO_CLAIM = -1;
+
+    private final AtomicLong values = new AtomicLong();
+    private final boolean isTidy;
+
+    SqlReadsWorkload() {
+        this(false);
+    }
+
+    /// @param isTidy whether the tables are dropped at the end
+    private SqlReadsWorkload(boolean isTidy) {
+        this.isTidy = isTidy;
+    }
+
+    @Override
+    public String name() {
+        return "sql-reads";
+    }
+
+    @Override
+    public String about() {
+        return "queries in each ha.read_mode at every node: each keeps its promise";
+    }
+
+    @Override
+    public Workload harmless() {
+        return new SqlReadsWorkload(true);
+    }
+
+    @Override
+    public void begin(Site site) throws InterruptedException {
+        new ReadsTables(site).create();
+    }
+
+    /// Per node one that reads; two that write; one that goes from node to node with its position.
+    @Override
+    public List<Worker> workers(Site site) {
+        var place = new Place(site, name());
+        List<Worker> workers = new ArrayList<>();
+        for (var node = 0; node < site.nodes(); node++) {
+            var at = node;
+            var reader = new Hand(place, node, "reader" + node);
+            var link = SqlLink.toNode(site, node);
+            workers.add(
+                    new SteppingWorker(
+                            READS_PER_SECOND, () -> reader.readAt(at, link), link::close));
+        }
+        for (var i = 0; i < WRITERS; i++) {
+            var writer = new Hand(place, site.nodes() + i, "writer" + i);
+            var link = SqlLink.ofWriter(site, i, Connection.TRANSACTION_READ_COMMITTED);
+            workers.add(
+                    new SteppingWorker(WRITES_PER_SECOND, () -> writer.write(link), link::close));
+        }
+        workers.add(wanderer(place));
+        return workers;
+    }
+
+    private Worker wanderer(Place place) {
+        var site = place.site();
+        var hand = new Hand(place, site.nodes() + WRITERS, "wandering");
+        var links =
+                IntStream.range(0, site.nodes())
+                        .mapToObj(node ->
+                                SqlLink.routed(site, node, Connection.TRANSACTION_READ_COMMITTED))
+                        .toList();
+        return new SteppingWorker(
+                WRITES_PER_SECOND, () -> hand.wander(links), () -> links.forEach(SqlLink::close));
+    }
+
+    /// @param staleness that the node had claimed before, in milliseconds
+    private record Answer(Seen seen, long staleness) {}
+
+    /// One client with its name. For one thread.
+    private final class Hand {
+
+        private final ReadsTables tables;
+        private final Client client;
+        private final RandomGenerator random;
+        private final String name;
+        // The newest state that it was told of: its position, and the writes in it.
+        private long lsn;
+        private long count;
+
+        Hand(Place place, int who, String name) {
+            this.tables = new ReadsTables(place.site());
+            this.client = place.client();
+            this.random = place.random(who);
+            this.name = name;
+        }
+
+        void readAt(int node, SqlLink link) throws InterruptedException {
+            var _ =
+                    switch (random.nextInt(3)) {
+                        case 0 -> strict(node, link);
+                        case 1 -> bounded(node, link);
+                        default -> local(node, link);
+                    };
+        }
+
+        /// Reads at once after a write, when a follower is most likely to lack it.
+        void wander(List<SqlLink> links) throws InterruptedException {
+            if (random.nextBoolean()) {
+                write(links.get(random.nextInt(links.size())));
+            }
+            var node = random.nextInt(links.size());
+            var mode = "set local ha.read_mode = 'session'";
+            var least = "set local ha.min_lsn = '%X/%X'".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
+            var _ = read(Place.at(node, "session"), links.get(node), c -> query(c, mode, least));
+        }
+
+        Optional<Answer> strict(int node, SqlLink link) throws InterruptedException {
+            return read(Place.at(node, "strict"), link, c -> query(c, "set ha.read_mode = strict"));
+        }
+
+        /// The claim is asked for first: one that came after the rows would be of a newer state.
+        Optional<Answer> local(int node, SqlLink link) throws InterruptedException {
+            return read(
+                    Place.at(node, "local"),
+                    link,
+                    connection -> {
+                        SqlText.execute(connection, "set ha.read_mode = 'local'");
+                        var staleness = ReadsTables.staleness(connection);
+                        return Optional.of(new Answer(tables.read(connection), staleness));
+                    });
+        }
+
+        private Optional<Answer> bounded(int node, SqlLink link) throws InterruptedException {
+            var millis = BOUNDS_MILLIS[random.nextInt(BOUNDS_MILLIS.length)];
+            var action = STALE_ACTIONS.get(random.nextInt(STALE_ACTIONS.size()));
+            var settings =
+                    "set ha.max_staleness = %d; set ha.stale_action = '%s'; set ha.read_mode = bounded"
+                            .formatted(millis, action);
+            var mode = "bounded:" + millis;
+            // What the leader shows says nothing of what this node has.
+            var about =
+                    action.equals("leader") ? About.NOTHING.withMode(mode) : Place.at(node, mode);
+            return read(
+                    about,
+                    link,
+                    connection -> {
+                        try {
+                            return query(connection, settings);
+                        } catch (SQLException e) {
+                            if (action.equals("error") && TOO_STALE.equals(e.getSQLState())) {
+                                return Optional.empty();
+                            }
+                            throw e;
+                        }
+                    });
+        }
+
+        private Optional<Answer> query(Connection connection, String... settings)
+                throws SQLException {
+            SqlText.execute(connection, settings);
+            return Optional.of(new Answer(tables.read(connection), NO_CLAIM));
+        }
+
+        /// @param work answers nothing if the node is too old, and says so
+        private Optional<Answer> read(
+                About about, SqlLink link, SqlLink.Work<Optional<Answer>> work)
+                throws InterruptedException {
+            var found =
+                    client.read(
+                                    new Question(
+                                            "read",
+                                            Reply.tree(name, count, null, null, null),
+                                            about),
+                                    () -> link.run(work),
+                                    answer ->
+                                            answer.map(this::reply)
+                                                    .orElse(
+                                                            Reply.declined(
+                                                                    Failure.Kind.REFUSED,
+                                                                    "not proven to be new enough")))
+                            .flatMap(answer -> answer);
+            found.ifPresent(answer -> saw(answer.seen().lsn(), answer.seen().count()));
+            return found;
+        }
+
+        private Reply reply(Answer answer) {
+            var seen = answer.seen();
+            return Reply.ok(
+                    Reply.tree(name, count, answer.staleness(), seen.rows(), seen.count()), 0);
+        }
+
+        private void saw(long newLsn, long newCount) {
+            lsn = Math.max(lsn, newLsn);
+            count = Math.max(count, newCount);
+        }
+
+        void write(SqlLink link) throws InterruptedException {
+            var key = random.nextInt(KEYS);
+            var value = values.incrementAndGet();
+            var _ =
+                    client.write(
+                            new Question(
+                                    "write",
+                                    Reply.tree(name, "put", "k" + key, value, null),
+                                    About.NOTHING),
+                            () -> put(link, key, value),
+                            n -> Reply.ok(Reply.tree(name, "put", "k" + key, value, n), 0));
+        }
+
+        /// Who has not learnt the position of its commit cannot ask to read it: that counts as
+        /// unknown.
+        private long put(SqlLink link, long key, long value) {
+            long n = link.run(c -> tables.put(c, key, value));
+            try {
+                saw(link.run(ReadsTables::committedLsn), n);
+            } catch (SqlFailure e) {
+                throw new SqlFailure(e.attempt().maybeDone());
+            }
+            return n;
+        }
+    }
+
+    @Override
+    public void finish(Site site) throws InterruptedException {
+        var hand = new Hand(new Place(site, name()), -1, "last");
+        for (var node = 0; node < site.nodes(); node++) {
+            var at = node;
+            try (var link = SqlLink.toNode(site, node)) {
+                var _ = SqlLink.insist(() -> hand.strict(at, link));
+                var _ = SqlLink.insist(() -> hand.local(at, link));
+            }
+        }
+        if (isTidy) {
+            new ReadsTables(site).drop();
+        }
+    }
+
+    @Override
+    public List<Checker> checkers() {
+        return List.of(new CountedReadModes(), Availability.ofCalls());
+    }
+}
