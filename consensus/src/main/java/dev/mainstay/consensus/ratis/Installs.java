@@ -39,12 +39,6 @@ final class Installs implements AutoCloseable {
     /// how long what was fetched is kept for another attempt, as that member keeps it.
     private static final long DEPOSED_SECONDS = 60;
 
-    /// A fetch that breaks off once or twice may still go on where it was.
-    private static final int FAILURES_TOLERATED = 2;
-
-    /// Longer than a leader waits for a new member that gets nowhere (`staging.timeout`).
-    private static final long FAILING_NANOS = TimeUnit.SECONDS.toNanos(90);
-
     /// What an install asks of the member.
     interface Host {
 
@@ -56,6 +50,7 @@ final class Installs implements AutoCloseable {
 
     private final Path incoming;
     private final AdoptedIndex adopted;
+    private final FailedFetches failures = new FailedFetches();
     private final StateMachine machine;
     private final Peers peers;
     private final Duration pickUpTime;
@@ -68,11 +63,6 @@ final class Installs implements AutoCloseable {
     private Stage stage = new Stage.Idle(System.nanoTime());
 
     private boolean isClosed;
-
-    /// How many attempts in a row have failed, and when the last one did.
-    private int failures;
-
-    private long failedNanos;
 
     /// How far the bringing of a checkpoint is. One stage follows the other, and any but the last
     /// two may fall back to the first.
@@ -218,12 +208,9 @@ final class Installs implements AutoCloseable {
         }
     }
 
-    /// Whether attempts keep failing, as they do without room on the disk. An attempt that lasts
-    /// ends this after a while.
+    /// See [FailedFetches#isFailing].
     boolean isFailing() {
-        synchronized (lock) {
-            return failures > FAILURES_TOLERATED && System.nanoTime() - failedNanos < FAILING_NANOS;
-        }
+        return failures.isFailing();
     }
 
     /// For a server that starts: which state it opens must have been decided.
@@ -330,8 +317,7 @@ final class Installs implements AutoCloseable {
 
         private void run() {
             try {
-                LOG.info("fetching a checkpoint from {}", source.id());
-                var _ = peers.fetchCheckpoint(source, incoming);
+                fetch();
                 // Before it is too late to break off: a new leader may be waiting for this member.
                 var position = machine.verify(incoming);
                 if (isRenewal) {
@@ -348,6 +334,17 @@ final class Installs implements AutoCloseable {
             } catch (RuntimeException | Error e) {
                 host.failed("cannot adopt the fetched checkpoint", e);
                 fail(new IOException(e));
+            }
+        }
+
+        private void fetch() throws IOException, InterruptedException {
+            Thread.sleep(failures.pause());
+            LOG.info("fetching a checkpoint from {}", source.id());
+            try {
+                var _ = peers.fetchCheckpoint(source, incoming);
+            } catch (IOException e) {
+                failures.brokeOff(incoming);
+                throw e;
             }
         }
 
@@ -415,11 +412,10 @@ final class Installs implements AutoCloseable {
         private @Nullable Question end(@Nullable LogPosition result) {
             synchronized (lock) {
                 if (result == null) {
-                    failures++;
-                    failedNanos = System.nanoTime();
-                    stage = new Stage.Idle(failedNanos);
+                    failures.add();
+                    stage = new Stage.Idle(System.nanoTime());
                 } else {
-                    failures = 0;
+                    failures.forget();
                     stage = new Stage.Adopted(result);
                 }
                 lock.notifyAll();

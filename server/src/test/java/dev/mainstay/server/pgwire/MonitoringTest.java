@@ -247,7 +247,7 @@ class MonitoringTest {
                             rows(
                                     session,
                                     "SELECT DISTINCT query FROM pg_stat_statements WHERE userid ="
-                                        + " 10"))
+                                            + " 10"))
                     .containsExactly("<insufficient privilege>");
             assertThatThrownBy(() -> rows(session, "SELECT pg_stat_statements_reset()"))
                     .hasMessageContaining("permission denied");

@@ -134,7 +134,7 @@ public final class HttpPort implements AutoCloseable {
         if (!isLook(exchange.getRequestMethod())) {
             return refusal(405, "only GET, HEAD and OPTIONS");
         }
-        var who = onlooker(exchange);
+        var who = onlooker(exchange, TELLING.contains(path));
         var objection = onlookers.objection(who);
         if (objection != null && TELLING.contains(path)) {
             audit.refused(
@@ -154,12 +154,14 @@ public final class HttpPort implements AutoCloseable {
         };
     }
 
-    private static Onlookers.Onlooker onlooker(HttpExchange exchange) {
+    /// @param isPasswordRead not for health checks: a wrong one is answered late, and a load
+    ///   balancer would take all nodes for dead
+    private static Onlookers.Onlooker onlooker(HttpExchange exchange, boolean isPasswordRead) {
         var headers = exchange.getRequestHeaders();
         return new Onlookers.Onlooker(
                 exchange.getRemoteAddress().getAddress(),
                 exchange instanceof HttpsExchange secure ? Tls.shown(secure.getSSLSession()) : null,
-                headers.getFirst("Authorization"),
+                isPasswordRead ? headers.getFirst("Authorization") : null,
                 headers.getFirst(OperatorKey.HEADER));
     }
 
