@@ -242,4 +242,17 @@ class CommitWaitTest {
                                 + " / ha.min_synchronous_commit is on.");
         assertThat(answer("SET synchronous_commit = remote_apply")).isEmpty();
     }
+
+    @Test
+    void theLeast_holdsForASessionThatBeginsWithLess() throws SQLException {
+        answer("ALTER SYSTEM SET synchronous_standby_names = 'n7'");
+        answer("SET synchronous_commit = local");
+        answer("ALTER ROLE postgres SET synchronous_commit = off");
+        answer("ALTER ROLE postgres SET ha.min_synchronous_commit = on");
+        try (var other = connect()) {
+            answer(other, "SET ha.sync_wait_timeout = 1");
+
+            assertThat(answer(other, "INSERT INTO t VALUES (1)")).contains("synchronous");
+        }
+    }
 }

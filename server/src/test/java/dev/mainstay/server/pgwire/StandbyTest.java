@@ -2,6 +2,7 @@ package dev.mainstay.server.pgwire;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
@@ -568,6 +569,34 @@ class StandbyTest {
         assertThat(answer("ALTER ROLE r RESET ALL")).isEmpty();
         assertThat(answer("SELECT setconfig FROM pg_db_role_setting"))
                 .isEqualTo("{ha.min_synchronous_commit=on}");
+    }
+
+    @Test
+    void aUser_becomesOnlyThoseOfWhichItIsAMember() throws SQLException {
+        answer("CREATE ROLE far; CREATE ROLE near NOINHERIT IN ROLE far");
+        answer("CREATE ROLE app LOGIN NOINHERIT IN ROLE near");
+        answer(
+                "CREATE FUNCTION who() RETURNS text SECURITY DEFINER LANGUAGE plpgsql"
+                        + " AS 'BEGIN RETURN current_user; END'");
+        var source = new PGSimpleDataSource();
+        source.setUrl("jdbc:postgresql://127.0.0.1:%d/postgres?user=app".formatted(server.port()));
+        try (var app = source.getConnection()) {
+            assertThat(answer(app, "SET ROLE postgres"))
+                    .isEqualTo("42501 permission denied to set role \"postgres\"");
+            assertThat(answer(app, "SELECT set_config('role', 'postgres', false)"))
+                    .startsWith("42501 ");
+            assertThat(answer(app, "SET SESSION AUTHORIZATION postgres")).startsWith("42501 ");
+            assertThat(answer(app, "SET ROLE far")).isEmpty();
+            assertThat(answer(app, "SELECT who() || ' ' || current_user"))
+                    .isEqualTo("postgres far");
+            assertThat(answer(app, "DISCARD ALL")).isEmpty();
+        }
+        answer("ALTER ROLE app SET role = postgres");
+        try (var app = source.getConnection()) {
+            assertThat(answer(app, "SELECT current_user")).isEqualTo("app");
+        }
+        source.setOptions("-c role=postgres");
+        assertThatThrownBy(source::getConnection).hasMessageContaining("permission denied");
     }
 
     @Test

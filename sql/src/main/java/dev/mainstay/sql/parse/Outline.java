@@ -34,7 +34,8 @@ public record Outline(long id, String text) {
             }
             id = Long.rotateLeft(id, 23) * PRIME;
         }
-        return new Outline(id, text.toString());
+        // The parameters may be longer than the constants were.
+        return new Outline(id, text.substring(0, Math.min(text.length(), LENGTH_MAX)));
     }
 
     private static boolean isConstant(Token kind) {

@@ -55,24 +55,29 @@ final class CallSurroundings implements Surroundings {
 
     private <T extends @Nullable Object> T withSettings(Routine routine, Inner<T> code) {
         var wanted = new HashMap<>(routine.settings());
-        if (routine.isSecurityDefiner()) {
-            var owner = context.view().role(routine.owner());
-            if (owner != null) {
-                wanted.put("role", owner.name());
-            }
+        var owner = routine.isSecurityDefiner() ? context.view().role(routine.owner()) : null;
+        if (owner != null) {
+            wanted.put("role", owner.name());
         }
         var before = new HashMap<String, @Nullable String>();
         wanted.keySet().forEach(name -> before.put(name, context.settings.show(name)));
-        set(wanted);
+        set(wanted, owner != null);
         try {
             return code.run();
         } finally {
-            set(before);
+            set(before, true);
         }
     }
 
-    private void set(Map<String, ? extends @Nullable String> values) {
-        values.forEach((name, value) -> context.settings.set(name, value, true));
+    /// @param isRoleLent whether the role among them needs no right
+    private void set(Map<String, ? extends @Nullable String> values, boolean isRoleLent) {
+        values.forEach((name, value) -> {
+            if (isRoleLent && name.equals("role")) {
+                context.state.lend(value);
+            } else {
+                context.settings.set(name, value, true);
+            }
+        });
         context.env.forgetCatalog();
     }
 }

@@ -30,7 +30,7 @@ final class CommitWait {
     /// What the transaction that ends now wants; null for nothing. Asked before its end, since it
     /// may have settings of its own.
     @Nullable Copies wanted() {
-        var level = context.settings.get("synchronous_commit");
+        var level = context.state.durability();
         // The majority is more than they ask for.
         if (level.equals("off") || level.equals("local")) {
             return null;
@@ -41,7 +41,7 @@ final class CommitWait {
     /// Who commits without waiting for the majority; null if the transaction that ends now does.
     EarlyCommits.@Nullable Author hasty() {
         // Only what a majority has has a position.
-        return context.settings.get("synchronous_commit").equals("off")
+        return context.state.durability().equals("off")
                         && !context.settings.isOn("ha.report_commit_lsn")
                 ? new EarlyCommits.Author(
                         context.login.database(), context.state.sessionUser(), context.processId)

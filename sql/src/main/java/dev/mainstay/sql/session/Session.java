@@ -56,7 +56,14 @@ public final class Session implements AutoCloseable {
     /// @param said by its client
     public void begin(CatalogView catalog, Role role, Map<String, String> said) {
         FirstSettings.give(context.settings, catalog, role, client);
+        try {
+            context.state.checkRole(catalog, context.settings.get("role"));
+        } catch (SqlException e) {
+            context.settings.restore("role", "none");
+            context.warn(e.state(), String.valueOf(e.getMessage()));
+        }
         said.forEach(context.settings::setDefault);
+        context.state.checkRole(catalog, context.settings.get("role"));
         if (context.login.serverPort() != 0) {
             context.settings.restore("port", Integer.toString(context.login.serverPort()));
         }

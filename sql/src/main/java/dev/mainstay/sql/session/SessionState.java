@@ -1,8 +1,10 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.analyze.CatalogNames;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.function.session.Cluster;
 import dev.mainstay.sql.setting.LogPosition;
@@ -33,6 +35,9 @@ final class SessionState implements Backend, Settings.Session {
     /// The roles that this session has been, and whether they are superusers: a session outlives
     /// changes of its own privileges.
     private final Map<String, Boolean> superusers = new HashMap<>();
+
+    /// See [#lend].
+    private boolean isLending;
 
     SessionState(Context context) {
         this.context = context;
@@ -208,16 +213,28 @@ final class SessionState implements Backend, Settings.Session {
                 return value;
             }
             case "role" -> {
-                return value.equals(NONE) ? value : role(value);
+                if (!value.equals(NONE)) {
+                    context.beginStatement(false);
+                    checkRole(context.view(), value);
+                }
+                return value;
             }
             case "session_authorization" -> {
-                return role(value.isEmpty() ? context.login.user() : value);
+                return authorization(value.isEmpty() ? context.login.user() : value);
             }
             default -> {
                 return value;
             }
         }
         return null;
+    }
+
+    /// `synchronous_commit`, or the least that is allowed if that is more: what a session begins
+    /// with, or has set before the least was raised, has passed no check.
+    String durability() {
+        var level = context.settings.get("synchronous_commit");
+        var least = context.settings.get("ha.min_synchronous_commit");
+        return LEVELS.indexOf(level) < LEVELS.indexOf(least) ? least : level;
     }
 
     private void checkDurable(String level) {
@@ -253,14 +270,54 @@ final class SessionState implements Backend, Settings.Session {
         return status == null ? null : status.label();
     }
 
-    private String role(String name) {
+    /// Gives the session a role until its transaction ends, whether it may have it or not: that of
+    /// a function's owner, or the one from before the function.
+    void lend(@Nullable String role) {
+        isLending = true;
+        try {
+            context.settings.set("role", role, true);
+        } finally {
+            isLending = false;
+        }
+    }
+
+    /// Throws unless the session's user may act as this role.
+    void checkRole(CatalogView catalog, String name) {
+        if (name.equals(NONE)) {
+            return;
+        }
+        var wanted = role(catalog, name);
+        var user = catalog.role(sessionUser());
+        boolean may =
+                isLending
+                        || superusers.getOrDefault(sessionUser(), false)
+                        || (user != null && new Rights(catalog, user).mayBecome(wanted.oid()));
+        if (!may) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied to set role \"" + name + "\"");
+        }
+        superusers.put(name, wanted.isSuperuser());
+    }
+
+    private String authorization(String name) {
         context.beginStatement(false);
-        var role = context.view().role(name);
+        var wanted = role(context.view(), name);
+        if (!context.login.isSuperuser() && !name.equals(context.login.user())) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied to set session authorization \"" + name + "\"");
+        }
+        superusers.put(name, wanted.isSuperuser());
+        return name;
+    }
+
+    private static CatalogView.Role role(CatalogView catalog, String name) {
+        var role = catalog.role(name);
         if (role == null) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE, "role \"" + name + "\" does not exist");
         }
-        superusers.put(name, role.isSuperuser());
-        return name;
+        return role;
     }
 }

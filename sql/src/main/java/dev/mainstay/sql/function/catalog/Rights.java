@@ -46,6 +46,26 @@ public final class Rights {
         return role.isSuperuser() || roles.contains(other);
     }
 
+    /// Whether it may SET ROLE to the other one: for that nothing needs to be inherited.
+    public boolean mayBecome(int other) {
+        return role.isSuperuser() || leadsTo(role.oid(), other, new HashSet<>());
+    }
+
+    private boolean leadsTo(int member, int group, Set<Integer> seen) {
+        if (member == group) {
+            return true;
+        }
+        for (var object : catalog.objects()) {
+            if (object instanceof Membership m
+                    && m.member() == member
+                    && seen.add(m.role())
+                    && leadsTo(m.role(), group, seen)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Whether it may let others in.
     public boolean isAdminOf(int other) {
         if (role.isSuperuser()) {
