@@ -58,15 +58,6 @@ final class RemotePlace implements Holder {
 
     @Override
     public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
-        asked = new ShownLock(request.key(), 1 << request.mode(), System.currentTimeMillis());
-        try {
-            return isTaken(request, isWaiting, timeoutNanos);
-        } finally {
-            asked = null;
-        }
-    }
-
-    private boolean isTaken(LockRequest request, boolean isWaiting, long timeoutNanos) {
         long revision = revision(begin(request, isWaiting, timeoutNanos));
         if (revision < 0) {
             return false;
@@ -92,12 +83,22 @@ final class RemotePlace implements Holder {
 
     /// One that contains what the last holder wrote; -1 if the lock was not free.
     private long revision(Sent sent) {
-        var answer = checked(() -> LinkStream.await(sent.answer)).in();
+        var answer = awaited(sent).in();
         if (!answer.flag()) {
             return -1;
         }
         held.merge(sent.request.key(), 1 << sent.request.mode(), (a, b) -> a | b);
         return answer.int64();
+    }
+
+    private LinkStream.Answer awaited(Sent sent) {
+        var request = sent.request;
+        asked = new ShownLock(request.key(), 1 << request.mode(), System.currentTimeMillis());
+        try {
+            return checked(() -> LinkStream.await(sent.answer));
+        } finally {
+            asked = null;
+        }
     }
 
     @Override
