@@ -2,8 +2,6 @@ package dev.mainstay.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.compat.FollowedTable;
-import dev.mainstay.jepsen.compat.Seekers;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -75,7 +73,7 @@ class ClusterTest {
             directory = cluster.directory(leader);
             killed = cluster.process(leader);
             assertThat(killed.residentBytes()).isLessThan(IDLE_BYTES_MAX);
-            clientsFindTheLeader(cluster, () -> cluster.kill(leader));
+            cluster.kill(leader);
             assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
             cluster.restart(leader);
             cluster.awaitAllReady(Duration.ofSeconds(60));
@@ -85,25 +83,5 @@ class ClusterTest {
         assertThat(killed.isAlive()).isFalse();
         assertThat(others).noneMatch(NodeProcess::isAlive);
         assertThat(Files.exists(directory)).isFalse();
-    }
-
-    private interface Change {
-        void make() throws IOException;
-    }
-
-    /// Clients of SQL, before and after the leader changes.
-    private static void clientsFindTheLeader(KvCluster cluster, Change change) throws IOException {
-        if (!(cluster instanceof MainstayCluster mainstay)) {
-            change.make();
-            return;
-        }
-        try (var seekers = new Seekers(mainstay);
-                var followed = new FollowedTable(mainstay)) {
-            seekers.awaitAgreement();
-            followed.awaitProgress();
-            change.make();
-            seekers.awaitAgreement();
-            followed.awaitProgress();
-        }
     }
 }

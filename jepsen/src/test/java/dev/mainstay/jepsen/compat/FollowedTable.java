@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// A program that commits rows by the SDK, one after the other, and must get each back at once from
 /// the table's changes: once, and in order, whatever happens to the nodes.
-public final class FollowedTable implements AutoCloseable {
+final class FollowedTable implements AutoCloseable {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -20,7 +20,7 @@ public final class FollowedTable implements AutoCloseable {
     private final CompletableFuture<Integer> end = new CompletableFuture<>();
     private volatile boolean isOver;
 
-    public FollowedTable(MainstayCluster cluster) {
+    FollowedTable(MainstayCluster cluster) {
         var hosts = new ArrayList<String>();
         for (int node = 0; node < cluster.size(); node++) {
             hosts.add("127.0.0.1:" + cluster.sqlPort(node));
@@ -68,7 +68,7 @@ public final class FollowedTable implements AutoCloseable {
     }
 
     /// Waits until it has written and seen some more rows.
-    public void awaitProgress() {
+    void awaitProgress() {
         int before = seen.get();
         Await.until(
                 "rows are written and followed",

@@ -1,52 +1,45 @@
 package dev.mainstay.jepsen.compat;
 
-import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Command;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.Ports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /// Programs that know all nodes of a cluster and look for the one that leads, or for another one:
-/// psql, pgjdbc, and HAProxy with the configuration that Patroni's manual gives.
-public final class Seekers implements AutoCloseable {
+/// psql, pgjdbc, and HAProxy with the configuration that Patroni's manual gives. Each answers with
+/// the number of the node that it has reached.
+final class Seekers implements AutoCloseable {
+
+    /// In place of a node's number.
+    static final int NONE = -1;
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String PORT = "select inet_server_port()";
 
+    /// Debian's place, which is not on every user's path.
+    private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
+
     private final MainstayCluster cluster;
-    private final Path configuration = Files.createTempFile("haproxy", ".cfg");
     private final int proxy = Ports.freeBlock(2);
-    private final @Nullable Process haproxy;
+    private final Process haproxy;
 
-    public Seekers(MainstayCluster cluster) throws IOException {
+    /// @param folder for HAProxy's configuration
+    Seekers(MainstayCluster cluster, Path folder) throws IOException {
         this.cluster = cluster;
-        Files.writeString(configuration, configuration());
+        var configuration = Files.writeString(folder.resolve("haproxy.cfg"), configuration());
+        var program = Files.isExecutable(HAPROXY) ? HAPROXY.toString() : "haproxy";
         haproxy =
-                isThere("haproxy")
-                        ? new ProcessBuilder("haproxy", "-db", "-f", configuration.toString())
-                                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                                .start()
-                        : null;
-    }
-
-    private static boolean isThere(String program) throws IOException {
-        boolean isThere =
-                Command.run(List.of("sh", "-c", "command -v " + program), PATIENCE).succeeded();
-        if (!isThere) {
-            System.out.println("left out: there is no " + program);
-        }
-        return isThere;
+                new ProcessBuilder(program, "-db", "-f", configuration.toString())
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start();
     }
 
     private String configuration() {
@@ -60,15 +53,16 @@ public final class Seekers implements AutoCloseable {
                             timeout server 30m
                             timeout check 5s
                         """);
-        listen(text, proxy, "option httpchk");
-        listen(text, proxy + 1, "option httpchk OPTIONS /replica");
+        listen(text, primaryPort(), "option httpchk");
+        listen(text, replicaPort(), "option httpchk OPTIONS /replica");
         return text.toString();
     }
 
     private void listen(StringBuilder text, int port, String check) {
         text.append("listen p%d\n    bind 127.0.0.1:%1$d\n    %s\n".formatted(port, check))
+                .append("    balance roundrobin\n")
                 .append("    http-check expect status 200\n")
-                .append("    default-server inter 500ms fall 2 rise 1")
+                .append("    default-server inter 250ms fall 2 rise 1")
                 .append(" on-marked-down shutdown-sessions\n");
         for (int node = 0; node < cluster.size(); node++) {
             text.append(
@@ -77,78 +71,65 @@ public final class Seekers implements AutoCloseable {
         }
     }
 
-    /// Waits, bounded, until each of them has found what it looks for.
-    public void awaitAgreement() throws IOException {
-        boolean hasPsql = isThere("psql");
-        var found = new TreeMap<String, String>();
-        Await.until(
-                "all find their node",
-                PATIENCE,
-                () -> {
-                    var leader = Integer.toString(cluster.sqlPort(cluster.awaitLeader()));
-                    found.clear();
-                    if (hasPsql) {
-                        for (var wanted :
-                                List.of("read-write", "primary", "standby", "read-only")) {
-                            found.put(wanted, psql(hosts(), "target_session_attrs=" + wanted));
-                        }
-                    }
-                    if (hasPsql && haproxy != null) {
-                        found.put("proxy", psql("127.0.0.1:" + proxy, ""));
-                        found.put("proxy's replica", psql("127.0.0.1:" + (proxy + 1), ""));
-                    }
-                    found.put("pgjdbc", jdbc("primary"));
-                    found.put("pgjdbc's secondary", jdbc("secondary"));
-                    return found.entrySet().stream()
-                            .allMatch(e ->
-                                    !e.getValue().isEmpty()
-                                            && isForLeader(e.getKey())
-                                                    == e.getValue().equals(leader));
-                },
-                found::toString);
+    /// HAProxy's, for the leader.
+    int primaryPort() {
+        return proxy;
     }
 
-    private static boolean isForLeader(String seeker) {
-        return List.of("read-write", "primary", "proxy", "pgjdbc").contains(seeker);
+    /// HAProxy's, for the others in turn.
+    int replicaPort() {
+        return proxy + 1;
     }
 
-    private String hosts() {
-        var hosts = new ArrayList<String>();
-        for (int node = 0; node < cluster.size(); node++) {
-            hosts.add("127.0.0.1:" + cluster.sqlPort(node));
-        }
-        return String.join(",", hosts);
-    }
-
-    /// The port of the node that answers; empty if none does.
-    private static String psql(String hosts, String options) {
-        var url = "postgresql://postgres@%s/postgres?%s".formatted(hosts, options);
-        try {
-            return Command.run(List.of("psql", "-XAtd", url, "-c", PORT), PATIENCE).out().strip();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private String jdbc(String wanted) {
+    /// @param nodes in the order in which they are named
+    int psql(List<Integer> nodes, String wanted) throws IOException {
         var url =
-                "jdbc:postgresql://%s/postgres?user=postgres&hostRecheckSeconds=0&targetServerType=%s"
-                        .formatted(hosts(), wanted);
+                "postgresql://postgres@%s/postgres?target_session_attrs=%s"
+                        .formatted(hosts(nodes), wanted);
+        var ran = Command.run(List.of("psql", "-XAtd", url, "-c", PORT), PATIENCE);
+        return ran.succeeded() ? node(Integer.parseInt(ran.out().strip())) : NONE;
+    }
+
+    /// @param options of the driver, as in its URL
+    int jdbc(List<Integer> nodes, String options) {
+        return jdbc(hosts(nodes), options);
+    }
+
+    int behind(int proxyPort) {
+        return jdbc("127.0.0.1:" + proxyPort, "targetServerType=any");
+    }
+
+    private int jdbc(String hosts, String options) {
+        var url =
+                "jdbc:postgresql://%s/postgres?user=postgres&hostRecheckSeconds=0&%s"
+                        .formatted(hosts, options);
         try (var connection = DriverManager.getConnection(url);
                 var statement = connection.createStatement();
                 var rows = statement.executeQuery(PORT)) {
             rows.next();
-            return Integer.toString(rows.getInt(1));
+            return node(rows.getInt(1));
         } catch (SQLException e) {
-            return "";
+            return NONE;
         }
     }
 
-    @Override
-    public void close() throws IOException {
-        if (haproxy != null) {
-            haproxy.destroyForcibly();
+    private String hosts(List<Integer> nodes) {
+        return nodes.stream()
+                .map(node -> "127.0.0.1:" + cluster.sqlPort(node))
+                .collect(Collectors.joining(","));
+    }
+
+    private int node(int port) {
+        for (int node = 0; node < cluster.size(); node++) {
+            if (cluster.sqlPort(node) == port) {
+                return node;
+            }
         }
-        Files.deleteIfExists(configuration);
+        throw new AssertionError("no node has the port " + port);
+    }
+
+    @Override
+    public void close() {
+        haproxy.destroyForcibly();
     }
 }
