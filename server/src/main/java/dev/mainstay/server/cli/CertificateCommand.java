@@ -31,7 +31,7 @@ final class CertificateCommand implements Callable<Integer> {
             paramLabel = "CRT",
             description =
                     "The certificate to take back, for good; copies of all are in tls/issued in the"
-                        + " data directory.")
+                            + " data directory.")
     private @Nullable Path revoked;
 
     @Option(
