@@ -43,7 +43,8 @@ final class ReadsTables {
     long put(Connection connection, long key, long value) throws SQLException {
         long n = number(connection, "update %s set n = n + 1 returning n".formatted(count));
         var upsert =
-                "insert into %s values (?, ?, ?) on conflict (k) do update set v = excluded.v, n = excluded.n"
+                ("insert into %s values (?, ?, ?) on conflict (k)"
+                                + " do update set v = excluded.v, n = excluded.n")
                         .formatted(keys);
         SqlText.change(connection, upsert, key, value, n);
         return n;
@@ -57,7 +58,8 @@ final class ReadsTables {
 
     Seen read(Connection connection) throws SQLException {
         var select =
-                "select (ha.snapshot_lsn() - '0/0')::bigint, c.n, k.k, k.v, k.n from %s c left join %s k on true"
+                ("select (ha.snapshot_lsn() - '0/0')::bigint, c.n, k.k, k.v, k.n"
+                                + " from %s c left join %s k on true")
                         .formatted(count, keys);
         var found = SqlText.rows(connection, select);
         List<Object> rows = new ArrayList<>();

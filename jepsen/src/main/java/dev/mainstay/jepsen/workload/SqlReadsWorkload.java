@@ -156,7 +156,8 @@ final class SqlReadsWorkload implements Workload {
             var millis = BOUNDS_MILLIS[random.nextInt(BOUNDS_MILLIS.length)];
             var action = STALE_ACTIONS.get(random.nextInt(STALE_ACTIONS.size()));
             var settings =
-                    "set ha.max_staleness = %d; set ha.stale_action = '%s'; set ha.read_mode = bounded"
+                    ("set ha.max_staleness = %d; set ha.stale_action = '%s';"
+                                    + " set ha.read_mode = bounded")
                             .formatted(millis, action);
             var mode = "bounded:" + millis;
             // What the leader shows says nothing of what this node has.

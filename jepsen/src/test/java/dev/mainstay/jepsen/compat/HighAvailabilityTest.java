@@ -249,7 +249,8 @@ class HighAvailabilityTest {
                 var select =
                         """
                         select pg_last_xact_replay_timestamp() between '%1$s' and clock_timestamp(),
-                            ha.staleness() between '0' and clock_timestamp() - '%1$s', checkpoint_lsn >= '%2$s'
+                            ha.staleness() between '0' and clock_timestamp() - '%1$s',
+                            checkpoint_lsn >= '%2$s'
                         from pg_control_checkpoint()\
                         """
                                 .formatted(before, lsn);
@@ -410,7 +411,8 @@ class HighAvailabilityTest {
             assertThat(seekers.behind(seekers.replicaPort())).isEqualTo(follower);
             assertThat(rows(follower, "table ha.health"))
                     .containsExactly(
-                            "critical|3|2|2|0|n%d|no further failure is survived; does not answer: n%d"
+                            ("critical|3|2|2|0|n%d|no further failure is survived;"
+                                            + " does not answer: n%d")
                                     .formatted(now.leader, killed));
             assertThat(rows(follower, "select name, state from ha.members where ha.can_fail(name)"))
                     .containsExactly("n%d|down".formatted(killed));
