@@ -63,6 +63,11 @@ public interface ReplicatedLog extends AutoCloseable {
         return -1;
     }
 
+    /// The newest term for which a leader has offered this member its place; 0 if none has.
+    default long offeredTerm() {
+        return 0;
+    }
+
     /// How far `member`'s log matches this leader's, or [LogIndex#NONE] if this member does not
     /// lead or does not know.
     LogIndex matchIndex(MemberId member);

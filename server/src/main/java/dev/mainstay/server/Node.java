@@ -157,6 +157,7 @@ public final class Node implements AutoCloseable {
                 new LeaderDesk(identity.group(), threads.eventLoop()),
                 log::commitAwaited,
                 log::leaderSilentMillis,
+                log::offeredTerm,
                 log::renew,
                 links::isFetching,
                 log::gauges);

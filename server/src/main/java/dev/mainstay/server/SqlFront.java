@@ -98,6 +98,7 @@ final class SqlFront implements AutoCloseable {
     /// @param desk for the others, while it is this one
     /// @param commitAwaited see [dev.mainstay.consensus.ReplicatedLog#commitAwaited]
     /// @param silentMillis see [dev.mainstay.consensus.ReplicatedLog#leaderSilentMillis]
+    /// @param offeredTerm see [dev.mainstay.consensus.ReplicatedLog#offeredTerm]
     /// @param renew see [dev.mainstay.consensus.ReplicatedLog#renew]
     /// @param isCopying whether this node fetches the state of the leader
     /// @param gauges of the log
@@ -106,6 +107,7 @@ final class SqlFront implements AutoCloseable {
             LeaderDesk desk,
             Runnable commitAwaited,
             LongSupplier silentMillis,
+            LongSupplier offeredTerm,
             Runnable renew,
             BooleanSupplier isCopying,
             Supplier<Map<String, Double>> gauges) {}
@@ -126,7 +128,7 @@ final class SqlFront implements AutoCloseable {
                 new NodeReplica(
                         gateway, formats, ties.link, promises, config.limits().requestTimeout());
         var database = new StoreDatabase(replica);
-        var chronicle = new Chronicle(gateway, ties.silentMillis, config.raft().electionTimeout());
+        var chronicle = new Chronicle(gateway, ties.silentMillis, ties.offeredTerm);
         var comparison = new Comparison(gateway, ties.renew);
         var cluster =
                 new NodeCluster(

@@ -75,6 +75,11 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
+    public void offered() {
+        hooks.offered();
+    }
+
+    @Override
     public void termMayRise() {
         hooks.makeRoom();
     }

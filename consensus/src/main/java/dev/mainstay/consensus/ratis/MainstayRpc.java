@@ -49,6 +49,9 @@ public final class MainstayRpc implements RpcType {
         /// The process of the leader that this member followed has ended.
         void leaderDied(MemberId leader);
 
+        /// The leader asks this member to stand for the next term.
+        void offered();
+
         /// Whether a peer waits for what is committed next.
         boolean isCommitAwaited();
 

@@ -75,6 +75,9 @@ final class MemberEvents
     /// Any thread writes, the appenders read.
     private volatile long commitAwaitedNanos = System.nanoTime() - COMMIT_AWAITED_NANOS;
 
+    /// Written by the port's threads.
+    private volatile long offeredTerm;
+
     private final AtomicLong committed = new AtomicLong(-1);
     private final AtomicBoolean isRemoved = new AtomicBoolean();
 
@@ -228,6 +231,19 @@ final class MemberEvents
         if (server != null) {
             server.campaignAfter(leader);
         }
+    }
+
+    @Override
+    public void offered() {
+        var server = host.current();
+        if (server != null) {
+            offeredTerm = server.term() + 1;
+        }
+    }
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#offeredTerm].
+    long offeredTerm() {
+        return offeredTerm;
     }
 
     @Override

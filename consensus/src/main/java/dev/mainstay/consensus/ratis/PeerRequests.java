@@ -31,6 +31,9 @@ interface PeerRequests {
     /// This member is about to write a new term, as it campaigns or hears of one meanwhile.
     default void termMayRise() {}
 
+    /// The leader asks this member to stand for the next term.
+    default void offered() {}
+
     /// This member asks the others for their votes now, and has given itself its own.
     default void campaigning() {}
 

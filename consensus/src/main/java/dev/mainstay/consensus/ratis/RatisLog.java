@@ -226,6 +226,11 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public long offeredTerm() {
+        return events.offeredTerm();
+    }
+
+    @Override
     public long leaderSilentMillis() {
         var server = current;
         return server == null ? -1 : server.leaderSilentMillis();

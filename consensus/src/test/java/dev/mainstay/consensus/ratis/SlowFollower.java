@@ -49,6 +49,9 @@ final class SlowFollower implements AutoCloseable {
                 public void leaderDied(MemberId leader) {}
 
                 @Override
+                public void offered() {}
+
+                @Override
                 public boolean isCommitAwaited() {
                     return false;
                 }

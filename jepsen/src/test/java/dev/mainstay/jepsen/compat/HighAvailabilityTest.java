@@ -416,8 +416,11 @@ class HighAvailabilityTest {
                                     .formatted(now.leader, killed));
             assertThat(rows(follower, "select name, state from ha.members where ha.can_fail(name)"))
                     .containsExactly("n%d|down".formatted(killed));
-            assertThat(rows(follower, "select leader from ha.failover_history order by term"))
-                    .endsWith("n" + now.leader);
+            assertThat(
+                            rows(
+                                    follower,
+                                    "select leader, reason from ha.failover_history order by term"))
+                    .endsWith("n%d|failover".formatted(now.leader));
         });
     }
 

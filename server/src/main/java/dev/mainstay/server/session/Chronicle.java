@@ -10,7 +10,6 @@ import dev.mainstay.sql.function.session.Cluster.Kind;
 import dev.mainstay.sql.function.session.Cluster.LeaderChange;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +31,9 @@ public final class Chronicle {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
-    /// An election timer fires after at least this part of the election timeout.
-    private static final double SHORTEST = 0.6;
-
     private final Gateway gateway;
     private final LongSupplier silentMillis;
-    private final Duration electionTimeout;
+    private final LongSupplier offeredTerm;
 
     // What [#sample] has seen; its thread only.
     private String followed = "";
@@ -52,10 +48,11 @@ public final class Chronicle {
     private volatile boolean isWriting;
 
     /// @param silentMillis how long a follower has heard nothing of its leader; -1 if it has none
-    public Chronicle(Gateway gateway, LongSupplier silentMillis, Duration electionTimeout) {
+    /// @param offeredTerm see [dev.mainstay.consensus.ReplicatedLog#offeredTerm]
+    public Chronicle(Gateway gateway, LongSupplier silentMillis, LongSupplier offeredTerm) {
         this.gateway = gateway;
         this.silentMillis = silentMillis;
-        this.electionTimeout = electionTimeout;
+        this.offeredTerm = offeredTerm;
     }
 
     private static long now() {
@@ -95,8 +92,7 @@ public final class Chronicle {
             return;
         }
         long began = detected == 0 ? now : detected;
-        long silence = began - heard;
-        boolean isAsked = silence < electionTimeout.toMillis() * 1_000.0 * SHORTEST;
+        boolean isAsked = offeredTerm.getAsLong() == standing.term();
         var reason = followed.isEmpty() ? "start" : isAsked ? "switchover" : "failover";
         var change =
                 new LeaderChange(

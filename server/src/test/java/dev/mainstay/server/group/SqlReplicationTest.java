@@ -269,7 +269,7 @@ class SqlReplicationTest {
     private static NodeCluster cluster(LiveMember member) {
         return new NodeCluster(
                 member.gateway(),
-                new Chronicle(member.gateway(), () -> -1, Client.PATIENCE),
+                new Chronicle(member.gateway(), () -> -1, () -> 0),
                 new Comparison(member.gateway(), () -> {}),
                 new Vitals(member.log()::gauges, Path.of(""), new CommitTimes()));
     }
@@ -286,7 +286,7 @@ class SqlReplicationTest {
     void aFollowerIsPromoted_andAllSeeIt() throws Exception {
         var old = members.awaitLeader();
         var heir = members.followersOf(old).getFirst();
-        var chronicle = new Chronicle(heir.gateway(), () -> -1, Client.PATIENCE);
+        var chronicle = new Chronicle(heir.gateway(), () -> -1, () -> 0);
         var cluster = cluster(heir);
 
         Await.until(
@@ -316,7 +316,7 @@ class SqlReplicationTest {
                 () ->
                         members.followersOf(heir).stream()
                                 .allMatch(other ->
-                                        new Chronicle(other.gateway(), () -> -1, Client.PATIENCE)
+                                        new Chronicle(other.gateway(), () -> -1, () -> 0)
                                                 .all().stream()
                                                         .anyMatch(event ->
                                                                 event.member()
