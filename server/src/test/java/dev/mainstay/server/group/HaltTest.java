@@ -50,7 +50,9 @@ class HaltTest {
             var broken = members.awaitLeader();
             var disk = new IOException("Input/output error");
 
-            broken.gateway().failed("cannot write the log", new IOException("not flushed", disk));
+            broken.gateway()
+                    .listener()
+                    .failed("cannot write the log", new IOException("not flushed", disk));
 
             assertThat(broken.lastWords())
                     .contains("cannot write the log: not flushed: Input/output error");
