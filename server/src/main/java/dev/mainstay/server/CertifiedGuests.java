@@ -1,5 +1,6 @@
 package dev.mainstay.server;
 
+import dev.mainstay.server.kv.json.PortUnification;
 import dev.mainstay.server.security.SparingAudit;
 import dev.mainstay.server.security.Tls;
 import io.netty.channel.Channel;
@@ -46,11 +47,7 @@ final class CertifiedGuests {
 
     private void sendAway(Channel connection, X509Certificate[] shown) {
         audit.refused(DOOR, name(shown), from(connection), "the certificate is taken no more");
-        var first = connection.pipeline().firstContext();
-        if (first != null) {
-            // From before gRPC's handler, which would wait for its streams to end.
-            var _ = first.close();
-        }
+        PortUnification.hangUp(connection);
     }
 
     private static String name(X509Certificate[] shown) {

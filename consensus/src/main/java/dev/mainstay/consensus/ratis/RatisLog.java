@@ -31,6 +31,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,6 +123,8 @@ public final class RatisLog implements ReplicatedLog {
             LogListener listener,
             Peers peers)
             throws CannotStartException {
+        // Ratis remembers it for the whole process: what failed before is no failure of this log.
+        ExitUtils.clear();
         return start(
                 new RatisServer.Plan(settings, identity, machine, Seams.NONE), listener, peers);
     }

@@ -69,8 +69,16 @@ public final class PortUnification {
     public static void hangUp(Attributes call) {
         var connection = call.get(CONNECTION);
         if (connection != null) {
+            hangUp(connection);
+        }
+    }
+
+    /// The same by its channel, which may have been closed already.
+    public static void hangUp(Channel connection) {
+        var first = connection.pipeline().firstContext();
+        if (first != null) {
             // From before gRPC's handler, which would wait for its streams to end.
-            var _ = connection.pipeline().firstContext().close();
+            var _ = first.close();
         }
     }
 
