@@ -1,7 +1,6 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.analyze.Analyzer;
-import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.analyze.ExpressionPlace;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.Relation;
@@ -121,7 +120,7 @@ final class BulkLoad implements Rows {
     }
 
     private static Analyzer analyzer(Work work) {
-        return new Analyzer(new AnalyzerContext(work.env().catalog(), work.env().formats()));
+        return SqlEngine.analyzer(work.env());
     }
 
     private static Evaluator condition(

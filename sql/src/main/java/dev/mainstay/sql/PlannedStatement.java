@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param failure why there is no real plan: told to whoever runs it
 /// @param accesses what whoever runs it must be allowed to
+/// @param schemas those that it names, which whoever runs it must be allowed to use
 /// @param made when, by `System.nanoTime`
 record PlannedStatement(
         Plan.Statement plan,
@@ -22,6 +23,7 @@ record PlannedStatement(
         List<Integer> parameterTypes,
         List<Column> columns,
         List<Access> accesses,
+        List<Integer> schemas,
         long made)
         implements Prepared {
 
@@ -37,7 +39,8 @@ record PlannedStatement(
         var plan =
                 new Plan.Statement(
                         command, NOTHING, List.of(), 0, List.of(), true, List.of(), epoch);
-        return new PlannedStatement(plan, failure, parameterTypes, columns, List.of(), 0);
+        return new PlannedStatement(
+                plan, failure, parameterTypes, columns, List.of(), List.of(), 0);
     }
 
     /// Reading one row by its key is right for a table of any size.

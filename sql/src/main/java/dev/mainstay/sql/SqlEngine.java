@@ -53,6 +53,7 @@ import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -149,15 +150,27 @@ public final class SqlEngine implements Engine {
             throw new IllegalArgumentException("not to be planned");
         }
         var catalog = work.env().catalog();
+        var schemas = new LinkedHashSet<Integer>();
+        var context = new AnalyzerContext(catalog, work.env().formats(), types, variables);
         var analyzer =
-                new Analyzer(new AnalyzerContext(catalog, work.env().formats(), types, variables));
+                new Analyzer(
+                        context.withSchemas(schema -> {
+                            AccessControl.checkSchema(work.env(), catalog, schema);
+                            schemas.add(schema);
+                        }));
         var query = analyzer.analyze(statement);
         var columns = columns(Planner.columns(query), catalog);
         var accesses = AccessControl.accesses(query, catalog);
         try {
             var plan = Planner.plan(query, new Planning(work.env(), tables));
             return new PlannedStatement(
-                    plan, null, analyzer.parameterTypes(), columns, accesses, System.nanoTime());
+                    plan,
+                    null,
+                    analyzer.parameterTypes(),
+                    columns,
+                    accesses,
+                    List.copyOf(schemas),
+                    System.nanoTime());
         } catch (SqlException e) {
             // As 1/0: PostgreSQL finds it when the statement is bound.
             return PlannedStatement.failed(
@@ -208,7 +221,10 @@ public final class SqlEngine implements Engine {
     /// The statement, if the session's user may run it.
     private static PlannedStatement allowed(Prepared prepared, Work work) {
         var planned = (PlannedStatement) prepared;
-        var user = work.env().service(Backend.class).currentUser();
+        var user = work.env().service(Backend.class).currentRole();
+        for (int schema : planned.schemas()) {
+            AccessControl.checkSchema(work.env(), work.env().catalog(), schema);
+        }
         AccessControl.check(work.env().catalog(), user, planned.accesses());
         return planned;
     }
@@ -230,8 +246,7 @@ public final class SqlEngine implements Engine {
     @Override
     public @Nullable Object[] evaluate(
             Source source, List<Expression> expressions, List<Integer> types, Work work) {
-        var analyzer =
-                new Analyzer(new AnalyzerContext(work.env().catalog(), work.env().formats()));
+        var analyzer = analyzer(work.env());
         @Nullable Object[] values = new @Nullable Object[types.size()];
         try (var execution = execution(values, work)) {
             for (int i = 0; i < values.length; i++) {
@@ -242,6 +257,14 @@ public final class SqlEngine implements Engine {
             }
         }
         return values;
+    }
+
+    /// For what the session's user has written beside a statement's query.
+    static Analyzer analyzer(Env env) {
+        var catalog = env.catalog();
+        return new Analyzer(
+                new AnalyzerContext(catalog, env.formats())
+                        .withSchemas(schema -> AccessControl.checkSchema(env, catalog, schema)));
     }
 
     private static Expr argument(
@@ -276,6 +299,7 @@ public final class SqlEngine implements Engine {
             path = namespace == null ? List.of() : List.of(namespace.oid());
         }
         for (int namespace : path) {
+            AccessControl.checkSchema(work.env(), catalog, namespace);
             var found = catalog.relation(namespace, name.relname());
             if (found != null) {
                 return found;
@@ -293,7 +317,7 @@ public final class SqlEngine implements Engine {
             @Nullable Expression where,
             Work work) {
         var needed = new Access(table.oid(), 0, "a", Set.of(), Set.copyOf(columns));
-        var user = work.env().service(Backend.class).currentUser();
+        var user = work.env().service(Backend.class).currentRole();
         AccessControl.check(work.env().catalog(), user, List.of(needed));
         try (var execution = execution(new @Nullable Object[0], work)) {
             return BulkLoad.load(table, columns, rows, where, work, tables, execution);

@@ -23,12 +23,12 @@ final class Upkeep {
 
     Upkeep(Env env) {
         this.catalog = env.catalog();
-        var role = catalog.role(env.service(Backend.class).currentUser());
+        var role = catalog.role(env.service(Backend.class).currentRole());
         this.rights = role == null ? null : new Rights(catalog, role);
     }
 
     boolean owns(int owner) {
-        return rights == null || rights.isMemberOf(owner);
+        return rights != null && rights.isMemberOf(owner);
     }
 
     void reindex(SessionStmt.ReindexStmt statement) {

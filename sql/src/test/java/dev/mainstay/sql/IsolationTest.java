@@ -60,7 +60,7 @@ class IsolationTest {
             running.line("A select id from account");
         }
 
-        assertThat(found.getLast()).contains("role \"guest\" does not exist");
+        assertThat(found.getLast()).contains("invalid role OID");
     }
 
     private static String read() throws IOException {

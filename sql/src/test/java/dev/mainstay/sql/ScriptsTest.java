@@ -29,6 +29,7 @@ class ScriptsTest {
                 "ownership",
                 "privileges",
                 "procedures",
+                "rights",
                 "routines",
                 "slices",
                 "tables",

@@ -5,6 +5,7 @@ import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Login;
@@ -131,7 +132,7 @@ final class Connection implements Runnable {
                     SqlState.INVALID_CATALOG_NAME,
                     "database \"" + startup.database() + "\" does not exist");
         }
-        var login = login(startup, role.isSuperuser(), address);
+        var login = login(startup, role, address);
         in.trust();
         isIn = true;
         if (!isContentWithAnyNode(startup)) {
@@ -180,10 +181,11 @@ final class Connection implements Runnable {
         }
     }
 
-    private Login login(Startup.Open startup, boolean isSuperuser, InetAddress address) {
+    private Login login(Startup.Open startup, Role role, InetAddress address) {
         return new Login(
                 startup.user(),
-                isSuperuser,
+                role.oid(),
+                role.isSuperuser(),
                 startup.database(),
                 address.getHostAddress(),
                 socket.getPort(),

@@ -148,7 +148,7 @@ class MonitoringTest {
             rows(second, "SET ROLE r");
             var seen = "SELECT usename, application_name, query FROM pg_stat_activity ORDER BY pid";
             assertThat(rows(second, seen).getFirst())
-                    .isEqualTo("postgres null <insufficient privilege>");
+                    .isEqualTo("postgres first <insufficient privilege>");
             rows(first, "GRANT pg_read_all_stats TO r");
             assertThat(rows(second, seen).getFirst())
                     .isEqualTo("postgres first GRANT pg_read_all_stats TO r");

@@ -48,4 +48,19 @@ final class Analysis {
     int resolve(TypeName name) {
         return TypeResolver.resolve(name, catalog, searchPath).type();
     }
+
+    /// The statement names something of this schema.
+    void use(@Nullable String schema) {
+        var namespace = schema == null ? null : catalog.namespace(schema);
+        if (namespace != null) {
+            context.schemas().accept(namespace.oid());
+        }
+    }
+
+    /// Whether it is the session's temporary schema. Functions are found there only by its name:
+    /// else anybody could put one in the way of code that runs as its owner.
+    boolean isTemporary(int namespace) {
+        var temporary = catalog.namespace("pg_temp");
+        return temporary != null && temporary.oid() == namespace;
+    }
 }

@@ -23,6 +23,7 @@ final class Containers {
     static Expr cast(Scope scope, Expression.TypeCast cast) {
         var analysis = scope.analysis;
         var target = TypeResolver.resolve(cast.typeName(), analysis.catalog, analysis.searchPath);
+        analysis.use(QualifiedName.of(cast.typeName().names()).schema());
         var types = analysis.types;
         int element = types.baseElement(target.type());
         // An ARRAY[] that is cast hands the wish on to its elements.

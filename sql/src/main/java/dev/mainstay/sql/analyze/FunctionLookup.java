@@ -89,7 +89,11 @@ final class FunctionLookup {
     }
 
     private @Nullable Found conversion(List<String> name, Expr argument, int location) {
-        var type = TypeResolver.find(name, analysis.catalog, analysis.searchPath, location);
+        var schemas =
+                analysis.searchPath.stream()
+                        .filter(schema -> !analysis.isTemporary(schema))
+                        .toList();
+        var type = TypeResolver.find(name, analysis.catalog, schemas, location);
         if (type == null || type.kind() == 'c') {
             return null;
         }
@@ -114,12 +118,13 @@ final class FunctionLookup {
         var schema = qualified.schema();
         int namespace =
                 schema == null ? 0 : QualifiedName.namespace(schema, analysis.catalog, location);
+        analysis.use(schema);
         var found = new ArrayList<Candidate>();
         for (var procedure : Routines.named(analysis.catalog, qualified.name())) {
             int home = Extensions.namespace(procedure, analysis.catalog);
             int position =
                     namespace == 0 ? analysis.searchPath.indexOf(home) : namespace == home ? 0 : -1;
-            if (position >= 0) {
+            if (position >= 0 && (namespace != 0 || !analysis.isTemporary(home))) {
                 var candidate = candidate(procedure, count, names, isSpread, position);
                 if (candidate != null) {
                     add(found, candidate, count);

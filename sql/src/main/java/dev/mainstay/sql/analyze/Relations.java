@@ -53,6 +53,7 @@ final class Relations {
                                     + "\"")
                     .at(location);
         }
+        analysis.use(name.schemaname());
         var relation = find(analysis, name.schemaname(), name.relname());
         if (relation == null) {
             throw missing(analysis, name).at(location);

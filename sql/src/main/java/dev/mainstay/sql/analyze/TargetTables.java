@@ -29,7 +29,7 @@ final class TargetTables {
 
     /// @param columns what each column of the view is, over those of the table
     /// @param conditions that rows of the view meet
-    record View(Relation relation, List<Expr> columns, List<Expr> conditions) {}
+    record View(Relation relation, List<Expr> columns, List<Expr> conditions, boolean isBarrier) {}
 
     private TargetTables() {}
 
@@ -96,7 +96,7 @@ final class TargetTables {
                         alias == null ? view.name() : alias.aliasname(),
                         entry,
                         opened.columns());
-        var seen = new View(view, opened.columns(), opened.conditions());
+        var seen = new View(view, opened.columns(), opened.conditions(), opened.isBarrier());
         return new Written(opened.base(), entry, item, seen);
     }
 

@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Barriers;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Levels;
@@ -29,6 +30,7 @@ final class TargetViews {
     /// @param base the table
     /// @param columns what each column of the view is, over columns of entry `entry`
     /// @param conditions that rows must meet to be in the view
+    /// @param isBarrier whether it or a view below it has `security_barrier`
     /// @param innerViews those between the view and the table, from the outside in
     /// @param checks what WITH CHECK OPTION asks of written rows, inner views first
     record Opened(
@@ -36,6 +38,7 @@ final class TargetViews {
             int entry,
             List<Expr> columns,
             List<Expr> conditions,
+            boolean isBarrier,
             List<InnerView> innerViews,
             List<ViewCheck> checks) {
 
@@ -106,10 +109,14 @@ final class TargetViews {
                 columns.add(replace(target.expression(), source, 0, below.columns()));
             }
         }
-        var conditions = new ArrayList<>(below.conditions());
-        if (query.where != null) {
-            conditions.add(replace(query.where, source, 0, below.columns()));
-        }
+        var conditions =
+                query.where == null
+                        ? below.conditions()
+                        : and(
+                                below.conditions(),
+                                below.isBarrier(),
+                                replace(query.where, source, 0, below.columns()));
+        boolean isBarrier = below.isBarrier() || view.isOn(Barriers.OPTION);
         var inner = new ArrayList<>(below.innerViews());
         if (query.range.get(source - 1) instanceof RangeEntry.Subquery nested) {
             inner.addFirst(new InnerView(nested.view(), below.shown()));
@@ -120,7 +127,17 @@ final class TargetViews {
         if (again != null) {
             checks.add(new ViewCheck(view.name(), replace(again, source, 0, below.columns())));
         }
-        return new Opened(below.base(), entry, columns, conditions, inner, checks);
+        return new Opened(below.base(), entry, columns, conditions, isBarrier, inner, checks);
+    }
+
+    /// The conditions of a view, and one that is asked of its rows.
+    static List<Expr> and(List<Expr> ofView, boolean isBarrier, Expr condition) {
+        if (isBarrier) {
+            return Barriers.behind(ofView, condition);
+        }
+        var all = new ArrayList<>(ofView);
+        all.add(condition);
+        return all;
     }
 
     private Relation relation(int oid) {
@@ -138,7 +155,7 @@ final class TargetViews {
         for (var column : relation.columns()) {
             columns.add(new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0));
         }
-        return new Opened(relation, entry, columns, List.of(), List.of(), List.of());
+        return new Opened(relation, entry, columns, List.of(), false, List.of(), List.of());
     }
 
     /// Columns of entry `source`, `depth` queries outwards, become what they stand for.

@@ -54,10 +54,10 @@ final class Updates {
         if (view == null || view.conditions().isEmpty()) {
             return condition;
         }
-        var all = new ArrayList<>(view.conditions());
-        if (condition != null) {
-            all.add(condition);
-        }
+        var all =
+                condition == null
+                        ? view.conditions()
+                        : TargetViews.and(view.conditions(), view.isBarrier(), condition);
         return all.size() == 1 ? all.getFirst() : new Expr.Bool(Expr.BoolKind.AND, all, 0);
     }
 

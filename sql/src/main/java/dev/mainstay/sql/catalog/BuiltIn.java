@@ -20,13 +20,16 @@ public final class BuiltIn {
     /// Mainstay's own.
     public static final int HA = 13_300;
 
+    /// The table `ha.kv`.
+    public static final int ETCD_KEYS = 13_301;
+
     /// The extension `pg_stat_statements`.
     public static final int STATEMENT_STATISTICS = 13_592;
 
     /// The role `postgres`.
     public static final int SUPERUSER = 10;
 
-    private static final int DATABASE_OWNER = 6171;
+    public static final int DATABASE_OWNER = 6171;
 
     /// The oids of catalogs, by which comments, grants and dependencies say what an object is.
     public static final int CLASS_RELATION = 1259;

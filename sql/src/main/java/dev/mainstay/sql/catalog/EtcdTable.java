@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// The table `ha.kv`: the keys of the etcd API, which lie in the same store.
 final class EtcdTable {
 
-    private static final int OID = 13_301;
     private static final int INDEX = 13_302;
     private static final int CONSTRAINT = 13_303;
     private static final int TEXT_OPERATORS = 3126;
@@ -35,7 +34,7 @@ final class EtcdTable {
         }
         var part = new Part(1, null, Oids.TEXT, false, false, TEXT_OPERATORS, DEFAULT_COLLATION);
         return new Relation(
-                OID,
+                BuiltIn.ETCD_KEYS,
                 BuiltIn.HA,
                 "kv",
                 'r',

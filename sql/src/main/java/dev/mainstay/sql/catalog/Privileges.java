@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class Privileges {
 
     /// In the order in which they are shown.
-    private static final String ORDER = "arwdDxtXUCTcsA";
+    public static final String ORDER = "arwdDxtXUCTcsA";
 
     private static final List<String> NAMES =
             List.of(
@@ -92,6 +92,21 @@ public final class Privileges {
             }
         }
         return sorted.toString();
+    }
+
+    /// Those of the letters that are among the others.
+    public static String common(String letters, String others) {
+        return without(letters, without(letters, others));
+    }
+
+    public static String without(String letters, String others) {
+        var left = new StringBuilder();
+        for (int i = 0; i < letters.length(); i++) {
+            if (others.indexOf(letters.charAt(i)) < 0) {
+                left.append(letters.charAt(i));
+            }
+        }
+        return left.toString();
     }
 
     /// As an `aclitem` shows it: `bob=ar*w/postgres`.

@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -308,5 +309,14 @@ public record Relation(
     @Override
     public Key key() {
         return CatalogKeys.object('r', oid);
+    }
+
+    /// Whether an option such as `security_barrier` is set, in any of the ways to write true.
+    public boolean isOn(String option) {
+        var value = options.getOrDefault(option, "").toLowerCase(Locale.ROOT);
+        return value.startsWith("t")
+                || value.startsWith("y")
+                || value.equals("on")
+                || value.equals("1");
     }
 }

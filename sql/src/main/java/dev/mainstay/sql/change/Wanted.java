@@ -33,14 +33,14 @@ final class Wanted {
     }
 
     private final CatalogView present;
-    private final String user;
+    private final int user;
     private final @Nullable Set<Name> names;
     private final Map<Integer, Boolean> readable = new HashMap<>();
 
     /// @param past the catalog where the reader begins: a table may have been dropped since
     Wanted(Env env, CatalogView past, @Nullable List<String> tables) {
         present = env.catalog();
-        user = env.service(Backend.class).currentUser();
+        user = env.service(Backend.class).currentRole();
         Set<Name> given = null;
         if (tables != null) {
             given = new HashSet<>();

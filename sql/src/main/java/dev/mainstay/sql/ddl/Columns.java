@@ -138,6 +138,7 @@ final class Columns {
         column.typmod = resolved.typmod();
         column.dimensions = written.arrayBounds().size();
         new ColumnTypes(ddl, table.rowType).check(column.name, column.type);
+        ddl.permissions().checkUsage(column.type);
         column.collation = Storage.of(column.type, ddl.view()).collation();
         if (collation != null) {
             int found = Collations.find(collation.collname(), collation.location() + 1);

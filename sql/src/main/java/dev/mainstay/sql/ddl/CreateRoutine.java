@@ -129,6 +129,7 @@ final class CreateRoutine {
                 written.pctType()
                         ? ofColumn(written)
                         : TypeResolver.resolve(written, ddl.view()).type();
+        ddl.permissions().checkUsage(type);
         var known = ddl.view().type(type);
         if (known != null && Integer.compareUnsigned(type, CatalogKeys.FIRST_OID) >= 0) {
             int named = known.isArray() ? known.element() : type;

@@ -71,7 +71,6 @@ final class CreateTable {
         ddl.put(draft.build());
         columns.sequences.forEach(ddl::put);
         likes.forEach(like -> like.addComments(draft));
-        new Grantings(ddl).applyDefaults(draft.build());
     }
 
     private static void refuse(CreateStmt statement) {

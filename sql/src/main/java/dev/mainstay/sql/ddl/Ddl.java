@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.function.session.Cluster;
 import dev.mainstay.sql.txn.Transaction.Wait;
@@ -50,7 +51,9 @@ final class Ddl {
         if (object instanceof Relation relation) {
             beginStorage(relation);
         }
+        var before = editor.current(object);
         editor.put(object);
+        new FollowingGrants(this).follow(before, object);
     }
 
     /// Before anything is written under numbers that the relation has not had.
@@ -88,7 +91,17 @@ final class Ddl {
     }
 
     AnalyzerContext analyzer() {
-        return new AnalyzerContext(view(), context.env().formats());
+        return new AnalyzerContext(view(), context.env().formats()).withSchemas(this::checkUsable);
+    }
+
+    private void checkUsable(int namespace) {
+        if (session(namespace) == 0) {
+            AccessControl.checkSchema(context.env(), view(), namespace);
+        }
+    }
+
+    Backend backend() {
+        return context.env().service(Backend.class);
     }
 
     void notice(SqlState state, String message) {
@@ -125,7 +138,11 @@ final class Ddl {
 
     /// The role that new objects belong to.
     int owner() {
-        return role(context.env().service(Backend.class).currentUser());
+        int role = backend().currentRole();
+        if (view().role(role) == null) {
+            throw AccessControl.gone(role);
+        }
+        return role;
     }
 
     int role(String name) {
@@ -137,11 +154,11 @@ final class Ddl {
     }
 
     int role(RoleSpec spec) {
-        var backend = context.env().service(Backend.class);
+
         return switch (spec.roletype()) {
             case NAMED -> role(spec.text());
-            case CURRENT_ROLE, CURRENT_USER -> role(backend.currentUser());
-            case SESSION_USER -> role(backend.sessionUser());
+            case CURRENT_ROLE, CURRENT_USER -> owner();
+            case SESSION_USER -> role(backend().sessionUser());
             case PUBLIC -> throw Errors.noRole("public");
         };
     }
@@ -162,6 +179,16 @@ final class Ddl {
         return new TemporaryObjects(this).namespace();
     }
 
+    /// The schemas in which a function is looked for.
+    List<Integer> routinePath(@Nullable String schema) {
+        if (schema == null) {
+            return view().searchPath().stream().filter(each -> session(each) == 0).toList();
+        }
+        int namespace = namespace(schema);
+        checkUsable(namespace);
+        return List.of(namespace);
+    }
+
     /// Where a new relation goes.
     int creationNamespace(RangeVar name) {
         checkDatabase(name);
@@ -171,6 +198,8 @@ final class Ddl {
                 throw Errors.invalidTable(
                         "cannot create temporary relation in non-temporary schema");
             }
+            backend().checkNotRestricted("create temporary table");
+            permissions().checkTemporary();
             return temporaryNamespace();
         }
         try {
@@ -237,7 +266,11 @@ final class Ddl {
     @Nullable Found find(@Nullable String schema, String name) {
         if (schema != null) {
             var namespace = view().namespace(schema);
-            return namespace == null ? null : find(namespace.oid(), name);
+            if (namespace == null) {
+                return null;
+            }
+            checkUsable(namespace.oid());
+            return find(namespace.oid(), name);
         }
         for (int namespace : view().searchPath()) {
             var found = find(namespace, name);

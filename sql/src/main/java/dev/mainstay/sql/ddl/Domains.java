@@ -43,6 +43,7 @@ final class Domains {
                             + new StoredTexts(ddl).typeName(base.type())
                             + "\" is not a valid base type for a domain");
         }
+        ddl.permissions().checkUsage(base.type());
         int collation = Storage.of(base.type(), ddl.view()).collation();
         var collate = statement.collClause();
         if (collate != null) {

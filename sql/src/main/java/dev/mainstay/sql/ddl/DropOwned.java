@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.system.Dependencies;
 import dev.mainstay.sql.catalog.system.Dependencies.Node;
@@ -70,6 +71,7 @@ final class DropOwned {
                     new Node(BuiltIn.CLASS_NAMESPACE, n.oid(), 0);
             case UserType t when roles.contains(t.owner()) ->
                     new Node(BuiltIn.CLASS_TYPE, t.oid(), 0);
+            case Routine f when roles.contains(f.owner()) -> Dependencies.procedure(f.oid());
             case Extension e when roles.contains(e.owner()) ->
                     new Node(BuiltIn.CLASS_EXTENSION, e.oid(), 0);
             default -> null;
@@ -87,11 +89,36 @@ final class DropOwned {
         if (left.size() == grants.list().size()) {
             return;
         }
+        var owner = grants.column() == 0 ? owner(grants) : null;
+        if (owner != null) {
+            // What they have handed on goes too.
+            left =
+                    new GrantList(
+                                    left(new GrantList(grants.list(), owner).adopted().grants()),
+                                    owner)
+                            .supported()
+                            .grants();
+        }
         if (left.isEmpty() && grants.column() != 0) {
             ddl.editor.drop(grants);
         } else {
             ddl.put(new Grants(grants.catalog(), grants.object(), grants.column(), left));
         }
+    }
+
+    private @Nullable Integer owner(Grants grants) {
+        var view = ddl.view();
+        int oid = grants.object();
+        CatalogObject object =
+                switch (grants.catalog()) {
+                    case BuiltIn.CLASS_RELATION -> view.relation(oid);
+                    case BuiltIn.CLASS_PROCEDURE -> view.routine(oid);
+                    case BuiltIn.CLASS_TYPE -> view.userType(oid);
+                    case BuiltIn.CLASS_NAMESPACE -> view.namespace(oid);
+                    default -> null;
+                };
+        var target = object == null ? null : FollowingGrants.target(object);
+        return target == null ? null : target.owner();
     }
 
     private void revoke(DefaultGrants grants) {

@@ -86,7 +86,9 @@ final class DropStatements {
             }
             throw e;
         }
-        ddl.permissions().checkOwner(routine);
+        if (!ddl.permissions().ownsSchema(routine.namespace())) {
+            ddl.permissions().checkOwner(routine);
+        }
         return Dependencies.procedure(routine.oid());
     }
 

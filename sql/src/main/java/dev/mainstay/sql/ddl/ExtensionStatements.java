@@ -38,7 +38,8 @@ final class ExtensionStatements {
                             "extension \"" + name + "\" is not available")
                     .withHint("pg_available_extensions lists those that are.");
         }
-        ddl.permissions().checkCreateExtension(name);
+        ddl.permissions()
+                .checkCreateExtension(name, available.oid() != BuiltIn.STATEMENT_STATISTICS);
         String schema = null;
         for (var option : statement.options()) {
             if (option.defname().equals("schema")) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.RoleSpec;
@@ -9,17 +10,15 @@ import dev.mainstay.sql.ast.RoleStmt.AlterDefaultPrivilegesStmt;
 import dev.mainstay.sql.ast.RoleStmt.GrantStmt;
 import dev.mainstay.sql.ast.RoleStmt.GrantTargetType;
 import dev.mainstay.sql.catalog.BuiltIn;
-import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.function.catalog.Rights;
+import dev.mainstay.sql.function.catalog.Rights.Target;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,21 +32,22 @@ final class Grantings {
         this.ddl = ddl;
     }
 
-    /// An object with privileges; `kind` as [Privileges#all] has it.
-    private record Target(int catalog, int object, int column, char kind, int owner) {}
-
     void run(GrantStmt statement) {
+        var grantor = statement.grantor();
+        if (grantor != null && ddl.role(grantor) != ddl.owner()) {
+            throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "grantor must be current user");
+        }
         for (var target : targets(statement)) {
             var whole = new StringBuilder();
             for (var privilege : statement.privileges()) {
                 if (privilege.cols().isEmpty()) {
-                    whole.append(letters(privilege, target.kind, statement.objtype()));
+                    whole.append(letters(privilege, target.kind(), statement.objtype()));
                 } else {
                     columns(statement, target, privilege);
                 }
             }
             if (statement.privileges().isEmpty()) {
-                whole.append(Privileges.all(target.kind));
+                whole.append(Privileges.all(target.kind()));
             }
             if (!whole.isEmpty()) {
                 change(statement, target, whole.toString());
@@ -62,7 +62,7 @@ final class Grantings {
                 int namespace = ddl.namespace(object.names().getFirst());
                 for (var routine : ddl.view().routines()) {
                     if (routine.namespace() == namespace && isMeant(statement, routine)) {
-                        targets.add(target(routine));
+                        targets.add(Rights.routine(routine));
                     }
                 }
                 for (var relation : ddl.view().relations()) {
@@ -74,7 +74,7 @@ final class Grantings {
                                 default -> false;
                             };
                     if (relation.namespace() == namespace && isWanted) {
-                        targets.add(target(relation));
+                        targets.add(Rights.table(relation, 0));
                     }
                 }
             } else {
@@ -93,15 +93,6 @@ final class Grantings {
         };
     }
 
-    private static Target target(Routine routine) {
-        return new Target(BuiltIn.CLASS_PROCEDURE, routine.oid(), 0, 'f', routine.owner());
-    }
-
-    private static Target target(Relation relation) {
-        char kind = relation.kind() == 'S' ? 's' : 'r';
-        return new Target(BuiltIn.CLASS_RELATION, relation.oid(), 0, kind, relation.owner());
-    }
-
     private Target target(ObjectType type, ObjectWithArgs object) {
         var names = object.names();
         return switch (type) {
@@ -111,7 +102,7 @@ final class Grantings {
                 if (namespace == null) {
                     throw Errors.noSchema(names.getFirst());
                 }
-                yield schema(namespace);
+                yield Rights.schema(namespace);
             }
             case DATABASE -> {
                 int database = Databases.get(names.getFirst());
@@ -122,9 +113,10 @@ final class Grantings {
                 if (user == null) {
                     throw Errors.noType(String.join(".", names));
                 }
-                yield new Target(BuiltIn.CLASS_TYPE, user.oid(), 0, 'T', user.owner());
+                yield Rights.type(user);
             }
-            case FUNCTION, PROCEDURE, ROUTINE -> target(new RoutineNames(ddl).get(type, object));
+            case FUNCTION, PROCEDURE, ROUTINE ->
+                    Rights.routine(new RoutineNames(ddl).get(type, object));
             default -> throw SqlException.unsupported("GRANT ON " + type.words());
         };
     }
@@ -142,11 +134,7 @@ final class Grantings {
         if (type == ObjectType.SEQUENCE && found.kind() != 'S') {
             throw Errors.wrongKind(found.name(), "a sequence");
         }
-        return target(found.relation());
-    }
-
-    private static Target schema(Namespace namespace) {
-        return new Target(BuiltIn.CLASS_NAMESPACE, namespace.oid(), 0, 'n', namespace.owner());
+        return Rights.table(found.relation(), 0);
     }
 
     private static String letters(AccessPriv privilege, char kind, ObjectType type) {
@@ -174,8 +162,8 @@ final class Grantings {
     }
 
     private void columns(GrantStmt statement, Target target, AccessPriv privilege) {
-        var relation = ddl.view().relation(target.object);
-        if (relation == null || target.catalog != BuiltIn.CLASS_RELATION) {
+        var relation = ddl.view().relation(target.object());
+        if (relation == null || target.catalog() != BuiltIn.CLASS_RELATION) {
             throw new SqlException(
                     SqlState.INVALID_GRANT_OPERATION,
                     "column privileges are only valid for relations");
@@ -186,26 +174,18 @@ final class Grantings {
             if (column == null) {
                 throw Errors.noColumn(name, relation.name());
             }
-            var part =
-                    new Target(target.catalog, target.object, column.number(), 'c', target.owner);
-            change(statement, part, letters);
+            change(statement, Rights.table(relation, column.number()), letters);
         }
     }
 
     private void change(GrantStmt statement, Target target, String wanted) {
         var name = name(target);
-        var letters =
-                AccessControl.grantable(
-                        ddl.view(),
-                        ddl.context.env().service(Backend.class).currentUser(),
-                        new AccessControl.ObjectRights(
-                                target.catalog,
-                                target.object,
-                                target.column,
-                                target.kind,
-                                target.owner,
-                                name),
-                        wanted);
+        var rights = ddl.permissions().rights();
+        var grantor = rights.grantor(target, wanted);
+        var letters = grantor.privileges();
+        if (letters.isEmpty() && !rights.hasAny(target)) {
+            throw Permissions.denied("permission denied for " + name);
+        }
         // Who asks for all gets what there is.
         if (letters.isEmpty() || (letters.length() < wanted.length() && !isAll(statement))) {
             warn(statement.isGrant(), letters.isEmpty(), name);
@@ -213,11 +193,37 @@ final class Grantings {
         if (letters.isEmpty()) {
             return;
         }
-        var known = ddl.view().grants(target.catalog, target.object, target.column);
-        var grants = known == null ? Privileges.defaults(target.kind, target.owner) : known.list();
-        var changed = changed(statement, grants, target.owner, letters);
-        if (!changed.isEmpty() || target.column == 0) {
-            ddl.put(new Grants(target.catalog, target.object, target.column, changed));
+        store(statement, target, grantor);
+        var table = target.kind() == 'r' ? ddl.view().relation(target.object()) : null;
+        if (table != null && !statement.isGrant()) {
+            for (var column : table.columns()) {
+                if (ddl.view().grants(target.catalog(), table.oid(), column.number()) != null) {
+                    store(statement, Rights.table(table, column.number()), grantor);
+                }
+            }
+        }
+    }
+
+    private void store(GrantStmt statement, Target target, Rights.Grantor grantor) {
+        var rights = ddl.permissions().rights();
+        var ofTable = target.column() == 0 ? List.<Grant>of() : rights.grants(target.whole());
+        var before = new GrantList(rights.grants(target), target.owner(), ofTable).adopted();
+        var changed = changed(statement, before, grantor);
+        var supported = changed.supported();
+        if (!statement.isGrant() && !supported.equals(changed)) {
+            if (statement.behavior() != DropBehavior.CASCADE) {
+                throw new SqlException(
+                                SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                                "dependent privileges exist")
+                        .withHint("Use CASCADE to revoke them too.");
+            }
+            changed = supported;
+        }
+        var known = ddl.view().grants(target.catalog(), target.object(), target.column());
+        if (!changed.grants().isEmpty() || target.column() == 0) {
+            ddl.put(
+                    new Grants(
+                            target.catalog(), target.object(), target.column(), changed.grants()));
         } else if (known != null) {
             ddl.editor.drop(known);
         }
@@ -242,72 +248,55 @@ final class Grantings {
     }
 
     private String name(Target target) {
-        if (target.catalog == BuiltIn.CLASS_RELATION) {
-            var relation = ddl.view().relation(target.object);
+        if (target.catalog() == BuiltIn.CLASS_RELATION) {
+            var relation = ddl.view().relation(target.object());
             var kind = relation != null && relation.kind() == 'v' ? "view " : "table ";
             return relation == null
                     ? "table"
                     : (relation.kind() == 'S' ? "sequence " : kind) + relation.name();
         }
-        if (target.catalog == BuiltIn.CLASS_NAMESPACE) {
-            var schema = ddl.view().namespace(target.object);
+        if (target.catalog() == BuiltIn.CLASS_NAMESPACE) {
+            var schema = ddl.view().namespace(target.object());
             return schema == null ? "schema" : "schema " + schema.name();
         }
-        if (target.catalog == BuiltIn.CLASS_PROCEDURE) {
-            var routine = ddl.view().routine(target.object);
+        if (target.catalog() == BuiltIn.CLASS_PROCEDURE) {
+            var routine = ddl.view().routine(target.object());
             return routine == null ? "function" : "function " + routine.name();
         }
-        return target.catalog == BuiltIn.CLASS_TYPE ? "type" : "database";
+        var type = ddl.view().userType(target.object());
+        return type == null ? "database " + BuiltIn.DATABASE_NAME : "type " + type.name();
     }
 
-    private List<Grant> changed(
-            GrantStmt statement, List<Grant> grants, int grantor, String letters) {
-        var changed = new ArrayList<>(grants);
+    private GrantList changed(GrantStmt statement, GrantList before, Rights.Grantor grantor) {
+        var list = before;
+        var letters = Privileges.sorted(grantor.privileges());
+        var options = statement.grantOption() ? letters : "";
         for (var grantee : statement.grantees()) {
             int role = grantee.roletype() == RoleSpec.Type.PUBLIC ? 0 : ddl.role(grantee);
-            int at = 0;
-            while (at < changed.size() && changed.get(at).grantee() != role) {
-                at++;
+            if (!statement.isGrant()) {
+                list =
+                        list.without(
+                                new Grant(
+                                        role,
+                                        grantor.role(),
+                                        options.isEmpty() ? letters : "",
+                                        options));
+                continue;
             }
-            var before = at < changed.size() ? changed.get(at) : new Grant(role, grantor, "", "");
-            var after =
-                    statement.isGrant()
-                            ? granted(before, letters, statement.grantOption())
-                            : revoked(before, letters, statement.grantOption());
-            if (at < changed.size()) {
-                changed.remove(at);
+            var grant = new Grant(role, grantor.role(), letters, options);
+            if (role == 0 && statement.grantOption()) {
+                throw new SqlException(
+                        SqlState.INVALID_GRANT_OPERATION,
+                        "grant options can only be granted to roles");
             }
-            if (!after.privileges().isEmpty()) {
-                changed.add(at, after);
+            if (list.isCircle(grant)) {
+                throw new SqlException(
+                        SqlState.INVALID_GRANT_OPERATION,
+                        "grant options cannot be granted back to your own grantor");
             }
+            list = list.with(grant);
         }
-        return changed;
-    }
-
-    private static Grant granted(Grant grant, String letters, boolean withOption) {
-        return new Grant(
-                grant.grantee(),
-                grant.grantor(),
-                Privileges.sorted(grant.privileges() + letters),
-                withOption ? Privileges.sorted(grant.options() + letters) : grant.options());
-    }
-
-    private static Grant revoked(Grant grant, String letters, boolean onlyOption) {
-        return new Grant(
-                grant.grantee(),
-                grant.grantor(),
-                onlyOption ? grant.privileges() : without(grant.privileges(), letters),
-                without(grant.options(), letters));
-    }
-
-    private static String without(String letters, String others) {
-        var left = new StringBuilder();
-        for (int i = 0; i < letters.length(); i++) {
-            if (others.indexOf(letters.charAt(i)) < 0) {
-                left.append(letters.charAt(i));
-            }
-        }
-        return left.toString();
+        return list;
     }
 
     /// ALTER DEFAULT PRIVILEGES.
@@ -353,57 +342,14 @@ final class Grantings {
         if (action.privileges().isEmpty()) {
             letters.append(Privileges.all(privileges));
         }
-        var known = defaults(role, schema, kind);
+        var known = new FollowingGrants(ddl).defaults(role, schema, kind);
         var standard = schema == 0 ? Privileges.defaults(privileges, role) : List.<Grant>of();
-        var list =
-                changed(action, known == null ? standard : known.list(), role, letters.toString());
+        var before = new GrantList(known == null ? standard : known.list(), role);
+        var list = changed(action, before, new Rights.Grantor(role, letters.toString())).grants();
         if (!list.equals(standard)) {
             ddl.put(new DefaultGrants(role, schema, kind, list));
         } else if (known != null) {
             ddl.editor.drop(known);
         }
-    }
-
-    private @org.jspecify.annotations.Nullable DefaultGrants defaults(
-            int role, int schema, char kind) {
-        for (var object : ddl.editor.objects()) {
-            if (object instanceof DefaultGrants d
-                    && d.role() == role
-                    && d.namespace() == schema
-                    && d.kind() == kind) {
-                return d;
-            }
-        }
-        return null;
-    }
-
-    /// Gives a new relation what its owner has said for all of them.
-    void applyDefaults(Relation relation) {
-        char kind = relation.kind() == 'S' ? 'S' : 'r';
-        var everywhere = defaults(relation.owner(), 0, kind);
-        var here = defaults(relation.owner(), relation.namespace(), kind);
-        if (everywhere == null && here == null) {
-            return;
-        }
-        var list =
-                new ArrayList<>(
-                        everywhere == null
-                                ? Privileges.defaults(kind == 'S' ? 's' : 'r', relation.owner())
-                                : everywhere.list());
-        if (here != null) {
-            for (var grant : here.list()) {
-                int at = 0;
-                while (at < list.size() && list.get(at).grantee() != grant.grantee()) {
-                    at++;
-                }
-                if (at < list.size()) {
-                    var merged = granted(list.get(at), grant.privileges(), false);
-                    list.set(at, merged);
-                } else {
-                    list.add(grant);
-                }
-            }
-        }
-        ddl.put(new Grants(BuiltIn.CLASS_RELATION, relation.oid(), 0, list));
     }
 }

@@ -17,6 +17,7 @@ final class MovedRoutine {
 
     void rename(ObjectType type, ObjectWithArgs object, String name) {
         var routine = own(type, object);
+        ddl.permissions().checkCreate(routine.namespace());
         var draft = new RoutineDraft(routine);
         draft.name = name;
         put(draft);

@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.ObjectStmt.AlterOwnerStmt;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Grants;
@@ -13,6 +14,7 @@ import dev.mainstay.sql.catalog.system.Dependencies;
 import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.deparse.Descriptions;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +167,14 @@ final class Ownerships {
 
     /// REASSIGN OWNED.
     void reassign(int from, int to) {
+        var role = ddl.view().role(from);
+        if (role != null && Integer.compareUnsigned(from, CatalogKeys.FIRST_OID) < 0) {
+            throw new SqlException(
+                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                    "cannot reassign ownership of objects owned by role "
+                            + role.name()
+                            + " because they are required by the database system");
+        }
         for (var object : List.copyOf(ddl.view().objects())) {
             switch (object) {
                 case Relation r when r.owner() == from -> {

@@ -13,7 +13,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.catalog.Rights;
-import dev.mainstay.sql.function.catalog.Rights.Target;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
 
@@ -43,6 +42,10 @@ final class Permissions {
     /// Whether it may do all that the other role may.
     boolean isMemberOf(int role) {
         return user.isSuperuser() || user.oid() == role || rights(user).isMemberOf(role);
+    }
+
+    Rights rights() {
+        return rights(user);
     }
 
     private Rights rights(Role role) {
@@ -92,7 +95,7 @@ final class Permissions {
     }
 
     void checkOwner(Routine routine) {
-        if (!isMemberOf(routine.owner()) && !ownsSchema(routine.namespace())) {
+        if (!isMemberOf(routine.owner())) {
             var kind = routine.kind() == 'p' ? "procedure " : "function ";
             throw denied("must be owner of " + kind + routine.name());
         }
@@ -121,17 +124,41 @@ final class Permissions {
     }
 
     private void checkCreate(Role role, int namespace) {
-        var known = ddl.view().namespace(namespace);
-        if (role.isSuperuser() || known == null || ddl.session(namespace) != 0) {
+        if (ddl.session(namespace) != 0) {
+            ddl.backend().checkNotRestricted("create temporary table");
+            checkTemporary();
             return;
         }
-        var target = new Target(BuiltIn.CLASS_NAMESPACE, namespace, 0, 'n', known.owner());
-        if (!rights(role).has(target, 'C', false)) {
+        var known = ddl.view().namespace(namespace);
+        if (known != null && !rights(role).has(Rights.schema(known), 'C', false)) {
             throw denied("permission denied for schema " + known.name());
         }
     }
 
-    void checkCreateExtension(String name) {
+    void checkTemporary() {
+        if (!rights(user).has(Rights.DATABASE, 'T', false)) {
+            throw denied(
+                    "permission denied to create temporary tables in database \""
+                            + BuiltIn.DATABASE_NAME
+                            + "\"");
+        }
+    }
+
+    /// That columns, domains and functions may be made of a type.
+    void checkUsage(int oid) {
+        var known = ddl.view().type(oid);
+        var type = ddl.view().userType(known != null && known.isArray() ? known.element() : oid);
+        if (type != null && !rights(user).has(Rights.type(type), 'U', false)) {
+            throw denied("permission denied for type " + type.name());
+        }
+    }
+
+    /// @param isTrusted whether others than superusers may
+    void checkCreateExtension(String name, boolean isTrusted) {
+        if (!isTrusted && !user.isSuperuser()) {
+            throw denied("permission denied to create extension \"" + name + "\"")
+                    .withHint("Must be superuser to create this extension.");
+        }
         if (!createsInDatabase()) {
             throw denied("permission denied to create extension \"" + name + "\"")
                     .withHint(
@@ -147,13 +174,11 @@ final class Permissions {
     }
 
     private boolean createsInDatabase() {
-        var database =
-                new Target(BuiltIn.CLASS_DATABASE, BuiltIn.DATABASE, 0, 'd', BuiltIn.SUPERUSER);
-        return user.isSuperuser() || rights(user).has(database, 'C', false);
+        return rights(user).has(Rights.DATABASE, 'C', false);
     }
 
     void checkMember(int role) {
-        if (!isMemberOf(role)) {
+        if (!rights(user).mayBecome(role)) {
             throw denied("must be member of role \"" + role(ddl, role).name() + "\"");
         }
     }
@@ -174,7 +199,7 @@ final class Permissions {
     }
 
     void checkRead(Relation relation) {
-        AccessControl.checkAny(ddl.view(), user.name(), relation, "r");
+        AccessControl.checkAny(ddl.view(), user.oid(), relation, "r");
     }
 
     /// That foreign keys may point to these columns.
@@ -183,7 +208,7 @@ final class Permissions {
         if (columns.stream()
                 .anyMatch(
                         column -> !rights.has(Rights.table(table, column.number()), 'x', false))) {
-            AccessControl.checkAny(ddl.view(), user.name(), table, "x");
+            AccessControl.checkAny(ddl.view(), user.oid(), table, "x");
         }
     }
 
@@ -194,6 +219,6 @@ final class Permissions {
 
     void check(Query query, int role) {
         var accesses = AccessControl.accesses(query, ddl.view());
-        AccessControl.check(ddl.view(), role(ddl, role).name(), accesses);
+        AccessControl.check(ddl.view(), role, accesses);
     }
 }

@@ -224,6 +224,14 @@ final class Renames {
         if (role == null) {
             throw Errors.noRole(old);
         }
+        if (role.oid() == ddl.backend().sessionRole() || role.oid() == ddl.owner()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    (role.oid() == ddl.backend().sessionRole() ? "session" : "current")
+                            + " user cannot be renamed");
+        }
+        Roles.checkNotReserved(old);
+        Roles.checkNotReserved(name);
         if (ddl.view().role(name) != null || ddl.editor.isTaken('u', 0, name)) {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT, "role \"" + name + "\" already exists");

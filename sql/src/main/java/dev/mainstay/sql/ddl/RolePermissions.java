@@ -62,6 +62,7 @@ final class RolePermissions {
                 role.replicates() || names.contains("isreplication"),
                 " to alter replication roles or change replication attribute");
         checkSuperuser(names.contains("bypassrls"), " to change bypassrls attribute");
+
         boolean isOwnPassword = role.oid() == user.oid() && names.equals(List.of("password"));
         if (!createsRoles() && !isOwnPassword) {
             throw Permissions.denied("permission denied");
@@ -111,6 +112,10 @@ final class RolePermissions {
         if (!createsRoles() && !new Rights(ddl.view(), user).isAdminOf(oid)) {
             throw Permissions.denied("must have admin option on role \"" + role.name() + "\"");
         }
+    }
+
+    void checkGrantor(int grantor) {
+        checkSuperuser(grantor != user.oid(), " to set grantor");
     }
 
     void checkReassign(List<RoleSpec> from, int to) {

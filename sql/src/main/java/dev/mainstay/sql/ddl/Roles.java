@@ -37,10 +37,7 @@ final class Roles {
 
     void create(CreateRoleStmt statement) {
         var name = statement.role();
-        if (name.startsWith("pg_")) {
-            throw new SqlException(SqlState.RESERVED_NAME, "role name \"" + name + "\" is reserved")
-                    .withDetail("Role names starting with \"pg_\" are reserved.");
-        }
+        checkNotReserved(name);
         new RolePermissions(ddl).checkCreate(statement.options());
         if (ddl.view().role(name) != null || ddl.editor.isTaken('u', 0, name)) {
             throw new SqlException(
@@ -69,6 +66,13 @@ final class Roles {
                     member(made, option.defname(), ddl.role(other));
                 }
             }
+        }
+    }
+
+    static void checkNotReserved(String name) {
+        if (name.startsWith("pg_")) {
+            throw new SqlException(SqlState.RESERVED_NAME, "role name \"" + name + "\" is reserved")
+                    .withDetail("Role names starting with \"pg_\" are reserved.");
         }
     }
 
@@ -145,6 +149,7 @@ final class Roles {
 
     void alter(AlterRoleStmt statement) {
         var role = get(ddl.role(statement.role()));
+        checkNotReserved(role.name());
         new RolePermissions(ddl).checkAlter(role, statement.options());
         ddl.editor.checkCurrent(role);
         for (var option : statement.options()) {
@@ -189,6 +194,9 @@ final class Roles {
         if (role.oid() == ddl.owner()) {
             throw new SqlException(SqlState.OBJECT_IN_USE, "current user cannot be dropped");
         }
+        if (role.oid() == ddl.backend().sessionRole()) {
+            throw new SqlException(SqlState.OBJECT_IN_USE, "session user cannot be dropped");
+        }
         new RolePermissions(ddl).checkDrop(role);
         if (Integer.compareUnsigned(role.oid(), CatalogKeys.FIRST_OID) < 0) {
             throw new SqlException(
@@ -224,6 +232,10 @@ final class Roles {
         for (var granted : statement.grantedRoles()) {
             int role = ddl.role(String.valueOf(granted.privName()));
             new RolePermissions(ddl).checkMembers(role);
+            var grantor = statement.grantor();
+            if (grantor != null && statement.isGrant()) {
+                new RolePermissions(ddl).checkGrantor(ddl.role(grantor));
+            }
             for (var grantee : statement.granteeRoles()) {
                 int member = ddl.role(grantee);
                 if (statement.isGrant()) {
@@ -256,6 +268,14 @@ final class Roles {
     }
 
     private void join(int role, int member, boolean isAdmin) {
+        if (role == BuiltIn.DATABASE_OWNER || member == BuiltIn.DATABASE_OWNER) {
+            throw new SqlException(
+                    SqlState.INTERNAL_ERROR,
+                    "role \"pg_database_owner\" cannot "
+                            + (role == BuiltIn.DATABASE_OWNER
+                                    ? "have explicit members"
+                                    : "be a member of any role"));
+        }
         if (role == member || isIn(member, role)) {
             throw new SqlException(
                     SqlState.INVALID_GRANT_OPERATION,
@@ -294,6 +314,9 @@ final class Roles {
             database = Databases.get(name);
         }
         int oid = role == null ? 0 : ddl.role(role);
+        if (role != null) {
+            checkNotReserved(get(oid).name());
+        }
         new RolePermissions(ddl).checkSettings(role == null ? null : get(oid));
         set(database, oid, statement.setstmt());
     }

@@ -73,7 +73,7 @@ final class RoutineNames {
     /// Those of the first schema of the path that has one.
     private List<Routine> find(List<String> names, @Nullable List<Integer> types) {
         var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
-        var path = schema == null ? ddl.view().searchPath() : List.of(ddl.namespace(schema));
+        var path = ddl.routinePath(schema);
         var found = new ArrayList<Routine>();
         for (int namespace : path) {
             for (var routine : ddl.view().routines(names.getLast())) {

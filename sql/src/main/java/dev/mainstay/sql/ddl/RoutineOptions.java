@@ -44,7 +44,12 @@ final class RoutineOptions {
             case "volatility" -> draft.volatility = text.charAt(0);
             case "strict" -> draft.isStrict = isTrue;
             case "security" -> draft.isSecurityDefiner = isTrue;
-            case "leakproof" -> draft.isLeakproof = isTrue;
+            case "leakproof" -> {
+                if (isTrue && !ddl.permissions().isSuperuser()) {
+                    throw Permissions.denied("only superuser can define a leakproof function");
+                }
+                draft.isLeakproof = isTrue;
+            }
             case "cost" -> draft.cost = positive("COST", text);
             case "rows" -> draft.rows = positive("ROWS", text);
             case "parallel" -> draft.parallel = parallel(text);
@@ -79,6 +84,9 @@ final class RoutineOptions {
 
     private void set(VariableSetStmt setting) {
         var name = String.valueOf(setting.name());
+        if (!ddl.permissions().isSuperuser()) {
+            Settings.checkSettable(name, false);
+        }
         switch (setting.kind()) {
             case RESET_ALL -> draft.settings.clear();
             case RESET, DEFAULT -> draft.settings.remove(name);

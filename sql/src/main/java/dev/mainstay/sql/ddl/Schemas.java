@@ -55,7 +55,7 @@ final class Schemas {
         elements.sort(Comparator.comparingInt(Schemas::order));
         for (var element : elements) {
             checkPlace(element, name);
-            new Dispatch(ddl).run(element);
+            ddl.backend().runAs(owner, () -> new Dispatch(ddl).run(element));
         }
     }
 

@@ -11,6 +11,7 @@ import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Procedures;
+import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
@@ -36,7 +37,7 @@ final class Triggers {
         var found = ddl.get(statement.relation());
         var table = found.relation();
         checkBuilt(statement, found);
-        ddl.permissions().checkOwner(found);
+        AccessControl.checkAny(ddl.view(), ddl.owner(), table, "t");
         ddl.lock(table, Ddl.SHARE_ROW_EXCLUSIVE);
         var columns = new ArrayList<Integer>();
         for (var name : statement.columns()) {
@@ -156,10 +157,11 @@ final class Triggers {
 
     private int function(List<String> names) {
         var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
-        var path = schema == null ? ddl.view().searchPath() : List.of(ddl.namespace(schema));
+        var path = ddl.routinePath(schema);
         for (int namespace : path) {
             for (var routine : ddl.view().routines(names.getLast())) {
                 if (routine.namespace() == namespace && routine.inputTypes().isEmpty()) {
+                    AccessControl.checkExecute(ddl.view(), ddl.owner(), routine);
                     if (routine.returnType() != Oids.TRIGGER) {
                         throw new SqlException(
                                 SqlState.INVALID_OBJECT_DEFINITION,

@@ -7,7 +7,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.function.session.Backend;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +35,7 @@ final class Truncate {
             checkReferences();
         }
         for (var table : tables.values()) {
-            var user = ddl.context.env().service(Backend.class).currentUser();
-            AccessControl.checkAny(ddl.view(), user, table, "D");
+            AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
             ddl.lock(table, Ddl.ACCESS_EXCLUSIVE);
         }
         tables.values().forEach(table -> fire(table, true));
@@ -104,6 +102,7 @@ final class Truncate {
         for (var relation : List.copyOf(ddl.view().relations())) {
             var sequence = relation.sequence();
             if (sequence != null && sequence.ownerTable() == table.oid()) {
+                ddl.permissions().checkOwner(new Ddl.Found(relation, null));
                 new Sequences(ddl).restart(relation);
             }
         }

@@ -58,7 +58,6 @@ final class Views {
         options(draft, statement);
         checkOption(draft.options.get("check_option"), query);
         ddl.put(draft.build());
-        new Grantings(ddl).applyDefaults(draft.build());
     }
 
     private boolean usesTemporary(Query query) {
@@ -211,7 +210,9 @@ final class Views {
             return -1;
         }
         var query = analyze(select);
-        ddl.permissions().check(query);
+        if (!into.skipData()) {
+            ddl.permissions().check(query);
+        }
         boolean isView = statement.objtype() == ObjectType.MATVIEW;
         if (isView && usesTemporary(query)) {
             throw new SqlException(
@@ -232,7 +233,7 @@ final class Views {
         }
         var table = draft.build();
         ddl.put(table);
-        new Grantings(ddl).applyDefaults(table);
+
         return into.skipData() ? -1 : ddl.rewrite().fill(ddl.work(), table, query);
     }
 
@@ -254,7 +255,9 @@ final class Views {
         if (!statement.skipData()) {
             var query = new Analyzer(ddl.analyzer()).readView(view);
             ddl.permissions().check(query, view.owner());
-            ddl.rewrite().fill(ddl.work(), fresh, query);
+            ddl.backend()
+                    .runRestricted(
+                            view.owner(), () -> ddl.rewrite().fill(ddl.work(), fresh, query));
         }
     }
 }

@@ -5,6 +5,9 @@ public interface Sequences {
 
     long next(int sequence);
 
+    /// For an identity column: whoever may fill it needs no right to its sequence.
+    long nextIdentity(int sequence);
+
     /// The value that [#next] gave last in this session; 55000 if it gave none.
     long current(int sequence);
 

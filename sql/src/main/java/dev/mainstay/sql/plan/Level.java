@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.query.Barriers;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -309,5 +310,14 @@ final class Level {
     /// Whether the plan gives the same whenever it runs in one execution of the statement.
     boolean isIndependent() {
         return outer.isEmpty();
+    }
+
+    /// Whether an entry is a view with `security_barrier`.
+    boolean isBarrier(int entry) {
+        var view =
+                member(entry).entry() instanceof RangeEntry.Subquery source && source.view() != 0
+                        ? planning.context.catalog().relation(source.view())
+                        : null;
+        return view != null && view.isOn(Barriers.OPTION);
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.query.Barriers;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.RangeEntry;
@@ -74,8 +75,10 @@ final class Scans {
         }
         var handed = new ArrayList<Plan.Assign>();
         var pushed = new LinkedHashMap<Clause, Pushed>();
+        boolean isBarrier = level.isBarrier(entry);
         for (var clause : filters) {
-            if (Pushed.canPush(clause.expression)) {
+            if (Pushed.canPush(clause.expression)
+                    && (!isBarrier || Barriers.mayPass(clause.expression))) {
                 pushed.put(clause, Pushed.of(clause.expression, entry));
             }
         }

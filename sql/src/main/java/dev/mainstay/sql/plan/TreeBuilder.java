@@ -76,7 +76,9 @@ final class TreeBuilder {
     JoinTree entry(int entry, boolean isNullable) {
         var member = level.member(entry);
         return switch (member.entry()) {
-            case RangeEntry.Subquery e when canMerge(e.query(), e.isLateral(), isNullable) ->
+            case RangeEntry.Subquery e
+                    when !level.isBarrier(entry)
+                            && canMerge(e.query(), e.isLateral(), isNullable) ->
                     merge(entry, e.query(), member.scope(), isNullable);
             case RangeEntry.CteReference e -> {
                 var defining = member.scope().up(e.levelsUp());

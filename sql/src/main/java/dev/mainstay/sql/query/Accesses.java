@@ -177,7 +177,7 @@ public final class Accesses {
                 case INSERT -> letters.append('a');
                 case UPDATE -> letters.append('w');
                 case DELETE -> letters.append('d');
-                case SELECT, MERGE -> {}
+                case SELECT, MERGE -> letters.append('r');
             }
         }
         return letters.toString();

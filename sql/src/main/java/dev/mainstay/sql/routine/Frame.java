@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
@@ -184,8 +185,9 @@ final class Frame implements AutoCloseable, Calls.Place {
 
     Analyzer analyzer(@Nullable Shapes shapes) {
         return new Analyzer(
-                new AnalyzerContext(
-                        catalog(), host.env().formats(), code.parameterTypes(), shapes));
+                new AnalyzerContext(catalog(), host.env().formats(), code.parameterTypes(), shapes)
+                        .withSchemas(schema ->
+                                AccessControl.checkSchema(host.env(), catalog(), schema)));
     }
 
     /// Of a value that no text names.

@@ -171,6 +171,7 @@ public final class Functions implements RoutineCalls, TriggerCalls {
                         routine.name(),
                         0);
             }
+            surroundings.check(routine);
             site = open(call, Signature.of(routine, call));
         }
         return run(site, arguments);
@@ -183,7 +184,7 @@ public final class Functions implements RoutineCalls, TriggerCalls {
     }
 
     private Site open(Object caller, Signature signature) {
-        surroundings.check(signature.routine());
+
         if (sites.size() > SITES_KEPT) {
             sites.values().forEach(Site::close);
             sites.clear();

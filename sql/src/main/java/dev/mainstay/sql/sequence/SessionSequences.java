@@ -18,6 +18,7 @@ public final class SessionSequences implements Sequences {
     private final Env env;
     private final Map<Integer, Long> given = new HashMap<>();
     private @Nullable Long last;
+    private int lastUsed;
 
     public SessionSequences(Counting counting, Env env) {
         this.counting = counting;
@@ -45,27 +46,34 @@ public final class SessionSequences implements Sequences {
 
     /// @param privileges letters of which one is enough
     private void checkAllowed(Relation relation, String privileges) {
-        var user = env.service(Backend.class).currentUser();
+        var user = env.service(Backend.class).currentRole();
         AccessControl.checkAny(env.catalog(), user, relation, privileges);
     }
 
     @Override
     public long next(int sequence) {
         var relation = relation(sequence);
+        checkAllowed(relation, "Uw");
+        return next(relation);
+    }
+
+    @Override
+    public long nextIdentity(int sequence) {
+        return next(relation(sequence));
+    }
+
+    private long next(Relation relation) {
         checkWritable("nextval");
-        var definition = relation.sequence();
-        if (definition != null && !definition.isIdentity()) {
-            // Whoever may fill an identity column may use what is behind it.
-            checkAllowed(relation, "Uw");
-        }
         long value = counting.next(relation);
-        given.put(sequence, value);
+        given.put(relation.oid(), value);
+        lastUsed = relation.oid();
         last = value;
         return value;
     }
 
     @Override
     public long current(int sequence) {
+        checkAllowed(relation(sequence), "Ur");
         var value = given.get(sequence);
         if (value == null) {
             throw undefined(
@@ -81,6 +89,10 @@ public final class SessionSequences implements Sequences {
         var value = last;
         if (value == null) {
             throw undefined("lastval is not yet defined in this session");
+        }
+        var relation = env.catalog().relation(lastUsed);
+        if (relation != null) {
+            checkAllowed(relation, "Ur");
         }
         return value;
     }

@@ -74,6 +74,7 @@ final class Activities {
                 context.processId,
                 login.database(),
                 login.user(),
+                context.loginRole,
                 String.valueOf(context.settings.value("application_name")),
                 login.address(),
                 login.port(),

@@ -7,7 +7,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.routine.Functions.Surroundings;
 import java.util.HashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What is different in a session while a function runs: its settings, whose privileges count, and
@@ -35,9 +34,10 @@ final class CallSurroundings implements Surroundings {
         context.addFunctions(functions);
         var outer = context.enter(routine.volatility() != 'v');
         try {
-            return routine.settings().isEmpty() && !routine.isSecurityDefiner()
-                    ? code.run()
-                    : withSettings(routine, code);
+            if (routine.isSecurityDefiner()) {
+                return asOwner(routine, code);
+            }
+            return routine.settings().isEmpty() ? code.run() : withSettings(routine, code);
         } finally {
             depth--;
             context.addFunctions(-functions);
@@ -49,35 +49,37 @@ final class CallSurroundings implements Surroundings {
     public void check(Routine routine) {
         var grants = context.view().grants(BuiltIn.CLASS_PROCEDURE, routine.oid(), 0);
         if (grants != null) {
-            AccessControl.checkExecute(context.view(), context.state.currentUser(), routine);
+            AccessControl.checkExecute(context.view(), context.state.currentRole(), routine);
+        }
+    }
+
+    private <T extends @Nullable Object> T asOwner(Routine routine, Inner<T> code) {
+        int before = context.state.lend(routine.owner());
+        try {
+            return withSettings(routine, code);
+        } finally {
+            context.state.lend(before);
         }
     }
 
     private <T extends @Nullable Object> T withSettings(Routine routine, Inner<T> code) {
-        var wanted = new HashMap<>(routine.settings());
-        var owner = routine.isSecurityDefiner() ? context.view().role(routine.owner()) : null;
-        if (owner != null) {
-            wanted.put("role", owner.name());
-        }
         var before = new HashMap<String, @Nullable String>();
-        wanted.keySet().forEach(name -> before.put(name, context.settings.show(name)));
-        set(wanted, owner != null);
+        routine.settings().keySet().forEach(name -> before.put(name, context.settings.show(name)));
+        routine.settings().forEach((name, value) -> context.settings.set(name, value, true));
+        context.env.forgetCatalog();
         try {
             return code.run();
         } finally {
-            set(before, true);
+            before.forEach(this::restore);
+            context.env.forgetCatalog();
         }
     }
 
-    /// @param isRoleLent whether the role among them needs no right
-    private void set(Map<String, ? extends @Nullable String> values, boolean isRoleLent) {
-        values.forEach((name, value) -> {
-            if (isRoleLent && name.equals("role")) {
-                context.state.lend(value);
-            } else {
-                context.settings.set(name, value, true);
-            }
-        });
-        context.env.forgetCatalog();
+    private void restore(String name, @Nullable String value) {
+        if (name.equals("role")) {
+            context.state.restoreRole(value, true);
+        } else {
+            context.settings.set(name, value, true);
+        }
     }
 }

@@ -44,7 +44,9 @@ final class CommitWait {
         return context.state.durability().equals("off")
                         && !context.settings.isOn("ha.report_commit_lsn")
                 ? new EarlyCommits.Author(
-                        context.login.database(), context.state.sessionUser(), context.processId)
+                        context.login.database(),
+                        context.settings.get("session_authorization"),
+                        context.processId)
                 : null;
     }
 

@@ -20,6 +20,10 @@ final class Context {
     final Sessions node;
     final int processId;
     final Login login;
+
+    /// The role that has signed on, whatever it is called by now.
+    final int loginRole;
+
     final Client client;
     final Settings settings;
     final TransactionBlock block;
@@ -57,10 +61,11 @@ final class Context {
     /// How many portals had been made when the last transaction ended.
     private long madeBefore;
 
-    Context(Sessions node, int processId, Login login, Client client) {
+    Context(Sessions node, int processId, Login login, int loginRole, Client client) {
         this.node = node;
         this.processId = processId;
         this.login = login;
+        this.loginRole = loginRole;
         this.client = client;
         this.state = new SessionState(this);
         this.settings = new Settings(state);

@@ -34,6 +34,9 @@ final class CursorCommands {
         if (!statement.isHold() && !context.block.isOpen() && !context.isInside()) {
             throw TransactionCommands.notInBlock("DECLARE CURSOR");
         }
+        if (statement.isHold()) {
+            context.state.checkNotRestricted("create a cursor WITH HOLD");
+        }
         check(statement);
         var isScroll = statement.isScroll() ? Boolean.TRUE : statement.isNoScroll() ? false : null;
         var query = query(statement, compiled);

@@ -4,9 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Who opened a session, from where and to where.
 ///
+/// @param role the number of the user's role; 0 for whichever has this name
 /// @param address null for one without a network, like `serverAddress`
 public record Login(
         String user,
+        int role,
         boolean isSuperuser,
         String database,
         @Nullable String address,
@@ -16,6 +18,6 @@ public record Login(
 
     /// Without a network.
     public Login(String user, boolean isSuperuser, String database) {
-        this(user, isSuperuser, database, null, 0, null, 0);
+        this(user, 0, isSuperuser, database, null, 0, null, 0);
     }
 }

@@ -19,6 +19,9 @@ final class MaintenanceCommands {
     /// The weakest lock of a table that only writers need.
     private static final int ROW_EXCLUSIVE = 3;
 
+    /// The role `pg_checkpoint`.
+    private static final int CHECKPOINT = 4544;
+
     private final Context context;
 
     MaintenanceCommands(Context context) {
@@ -77,7 +80,7 @@ final class MaintenanceCommands {
     private void checkMayLock(Relation relation, int mode) {
         var privileges = mode == 1 ? "r" : mode == ROW_EXCLUSIVE ? "awdD" : "wdD";
         AccessControl.checkAny(
-                context.work().env().catalog(), context.state.currentUser(), relation, privileges);
+                context.work().env().catalog(), context.state.currentRole(), relation, privileges);
     }
 
     /// What becomes immediate is checked now.
@@ -133,8 +136,23 @@ final class MaintenanceCommands {
                 SqlState.UNDEFINED_OBJECT, "constraint \"" + name.relname() + "\" does not exist");
     }
 
+    /// What is stored is whole after each commit.
+    Running checkpoint() {
+        if (!context.state.isMemberOf(CHECKPOINT)) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
+        }
+        return Running.done("CHECKPOINT");
+    }
+
     /// There are no libraries: PL/pgSQL is built in.
     Running load(String library) {
+        if (!context.state.isSuperuser()) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "access to library \"" + library + "\" is not allowed");
+        }
         if (!library.equals("plpgsql") && !library.equals("$libdir/plpgsql")) {
             context.warn(SqlState.WARNING, "LOAD has no effect: \"" + library + "\" is not loaded");
         }

@@ -101,7 +101,7 @@ final class PortalRunner {
     private void count(Source source, long nanos, long rows) {
         if (context.node.catalog().hasExtension(BuiltIn.STATEMENT_STATISTICS)) {
             var kind = context.engine().kindOf(source);
-            context.node.counters().statements.add(context.state.currentUser(), kind, nanos, rows);
+            context.node.counters().statements.add(context.state.currentRole(), kind, nanos, rows);
         }
     }
 

@@ -147,7 +147,7 @@ final class Runner {
             case SessionStmt.LockStmt lock -> maintenance.lock(lock);
             case SessionStmt.ConstraintsSetStmt set -> maintenance.setConstraints(set);
             case SessionStmt.WaitStmt wait -> new WaitCommand(context).run(wait);
-            case SessionStmt.CheckPointStmt _ -> Running.done("CHECKPOINT");
+            case SessionStmt.CheckPointStmt _ -> maintenance.checkpoint();
             case SessionStmt.LoadStmt load -> maintenance.load(load.filename());
             case SessionStmt.CopyStmt copying -> copy.run(copying, compiled);
             case SessionStmt.VacuumStmt vacuum -> {

@@ -19,7 +19,7 @@ final class SearchPath {
 
     private @Nullable Snapshot applied;
     private int changes = -1;
-    private String user = "";
+    private int role;
 
     SearchPath(Context context) {
         this.context = context;
@@ -30,12 +30,12 @@ final class SearchPath {
         if (known == null
                 || !snapshot.equals(from)
                 || changes != context.settings.changes()
-                || !user.equals(context.state.currentUser())) {
+                || role != context.state.currentRole()) {
             known = resolve(snapshot);
             applied = known;
             from = snapshot;
             changes = context.settings.changes();
-            user = context.state.currentUser();
+            role = context.state.currentRole();
         }
         return known;
     }
@@ -65,11 +65,9 @@ final class SearchPath {
     }
 
     private int find(Snapshot snapshot, String name) {
-        var actual = name.equals("$user") ? context.state.currentUser() : name;
-        var schema = snapshot.namespace(actual);
-        return schema == null
-                        || !AccessControl.mayUse(snapshot, context.state.currentUser(), schema)
-                ? 0
-                : schema.oid();
+        int oid = context.state.currentRole();
+        var user = snapshot.role(oid);
+        var schema = snapshot.namespace(name.equals("$user") && user != null ? user.name() : name);
+        return schema != null && AccessControl.mayUse(snapshot, oid, schema) ? schema.oid() : 0;
     }
 }

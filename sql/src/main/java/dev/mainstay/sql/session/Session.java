@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Backends;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.setting.Settings;
@@ -55,6 +56,7 @@ public final class Session implements AutoCloseable {
     ///
     /// @param said by its client
     public void begin(CatalogView catalog, Role role, Map<String, String> said) {
+        checkAdmitted(catalog, role);
         FirstSettings.give(context.settings, catalog, role, client);
         try {
             context.state.checkRole(catalog, context.settings.get("role"));
@@ -66,6 +68,29 @@ public final class Session implements AutoCloseable {
         context.state.checkRole(catalog, context.settings.get("role"));
         if (context.login.serverPort() != 0) {
             context.settings.restore("port", Integer.toString(context.login.serverPort()));
+        }
+    }
+
+    /// The limit of a role counts the sessions of this node.
+    private void checkAdmitted(CatalogView catalog, Role role) {
+        if (role.isSuperuser()) {
+            return;
+        }
+        int limit = role.connectionLimit();
+        if (limit >= 0
+                && context.node.open().stream()
+                                .filter(other -> other.context.loginRole == role.oid())
+                                .count()
+                        > limit) {
+            throw new SqlException(
+                    SqlState.TOO_MANY_CONNECTIONS,
+                    "too many connections for role \"" + role.name() + "\"");
+        }
+        if (!new Rights(catalog, role).has(Rights.DATABASE, 'c', false)) {
+            throw new SqlException(
+                            SqlState.INSUFFICIENT_PRIVILEGE,
+                            "permission denied for database \"" + context.login.database() + "\"")
+                    .withDetail("User does not have CONNECT privilege.");
         }
     }
 

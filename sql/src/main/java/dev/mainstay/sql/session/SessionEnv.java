@@ -86,6 +86,14 @@ final class SessionEnv implements Env {
         return known;
     }
 
+    /// That of the present statement, or between transactions what a new one would see.
+    CatalogView latestCatalog() {
+        var present = transaction;
+        return present != null && present.equals(context.block.begun())
+                ? catalog()
+                : context.node.look();
+    }
+
     @Override
     public void show(CatalogView changed) {
         view = changed;

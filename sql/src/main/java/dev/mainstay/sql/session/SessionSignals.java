@@ -2,9 +2,9 @@ package dev.mainstay.sql.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Cluster;
 import dev.mainstay.sql.function.session.Signals;
 import java.util.List;
@@ -28,7 +28,7 @@ final class SessionSignals implements Signals {
     public boolean send(Signal signal, @Nullable String member, int processId) {
         for (var row : ask(member, "pg_stat_activity")) {
             if (row.get("pid") instanceof Integer id && id == processId) {
-                checkAllowed(signal, String.valueOf(row.get("usename")));
+                checkAllowed(signal, SessionViews.roleOf(row, context.view()));
                 return !ask(member, signal + " " + processId).isEmpty();
             }
         }
@@ -62,12 +62,12 @@ final class SessionSignals implements Signals {
         return isFound ? List.of(Map.of("pid", id)) : List.of();
     }
 
-    private void checkAllowed(Signal signal, String user) {
+    private void checkAllowed(Signal signal, @Nullable Role owner) {
         if (context.state.isSuperuser()) {
             return;
         }
         boolean isCancel = signal == Signal.CANCEL;
-        var owner = context.view().role(user);
+
         if (owner != null && owner.isSuperuser()) {
             throw denied(
                     "must be a superuser to "
@@ -75,13 +75,9 @@ final class SessionSignals implements Signals {
                                     ? "cancel superuser query"
                                     : "terminate superuser process"));
         }
-        var self = context.view().role(context.state.currentUser());
-        if (self != null) {
-            var rights = new Rights(context.view(), self);
-            if (rights.isMemberOf(SIGNAL_BACKEND)
-                    || (owner != null && rights.isMemberOf(owner.oid()))) {
-                return;
-            }
+        if (context.state.isMemberOf(SIGNAL_BACKEND)
+                || (owner != null && context.state.isMemberOf(owner.oid()))) {
+            return;
         }
         throw denied(
                 "must be a member of the role whose %s or member of pg_signal_backend"

@@ -4,6 +4,7 @@ import dev.mainstay.sql.analyze.CatalogNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.function.session.Cluster;
@@ -32,16 +33,28 @@ final class SessionState implements Backend, Settings.Session {
     private final Context context;
     private final ObjectNames names = new Names();
 
-    /// The roles that this session has been, and whether they are superusers: a session outlives
-    /// changes of its own privileges.
-    private final Map<String, Boolean> superusers = new HashMap<>();
+    /// A role as it was when the session became it. The parameters hold names, which may come to
+    /// mean others.
+    private record Taken(int oid, boolean wasSuperuser) {}
 
-    /// See [#lend].
-    private boolean isLending;
+    private final Taken signedOn;
+
+    /// By the values that `session_authorization` and `role` have had.
+    private final Map<String, Taken> users = new HashMap<>();
+
+    private final Map<String, Taken> roles = new HashMap<>();
+
+    /// See [#runAs]; 0 for none.
+    private int lent;
+
+    private boolean isRestricted;
+
+    /// See [#restoreRole].
+    private boolean isRestoring;
 
     SessionState(Context context) {
         this.context = context;
-        superusers.put(context.login.user(), context.login.isSuperuser());
+        this.signedOn = new Taken(context.loginRole, context.login.isSuperuser());
     }
 
     @Override
@@ -63,20 +76,90 @@ final class SessionState implements Backend, Settings.Session {
                 : new Address(host, isServer ? login.serverPort() : login.port());
     }
 
+    private Taken user() {
+        return users.getOrDefault(context.settings.get("session_authorization"), signedOn);
+    }
+
+    private Taken chosen() {
+        var role = roles.get(context.settings.get("role"));
+        return role == null ? user() : role;
+    }
+
+    @Override
+    public int currentRole() {
+        return lent != 0 ? lent : chosen().oid();
+    }
+
+    @Override
+    public int sessionRole() {
+        return user().oid();
+    }
+
     @Override
     public String currentUser() {
-        var role = context.settings.get("role");
-        return role.equals(NONE) ? sessionUser() : role;
+        return name(currentRole());
     }
 
     @Override
     public String sessionUser() {
-        return context.settings.get("session_authorization");
+        return name(sessionRole());
+    }
+
+    private String name(int oid) {
+        var role = context.env.latestCatalog().role(oid);
+        if (role == null) {
+            throw AccessControl.gone(oid);
+        }
+        return role.name();
+    }
+
+    @Override
+    public boolean isMemberOf(int other) {
+        var catalog = context.env.latestCatalog();
+        var role = catalog.role(currentRole());
+        return role != null && new Rights(catalog, role).isMemberOf(other);
     }
 
     @Override
     public boolean isSuperuser() {
-        return context.settings.isOn("is_superuser");
+        var role = context.env.latestCatalog().role(currentRole());
+        return role != null && role.isSuperuser();
+    }
+
+    @Override
+    public void runAs(int role, Runnable work) {
+        int before = lend(role);
+        try {
+            work.run();
+        } finally {
+            lend(before);
+        }
+    }
+
+    /// Lets a role's privileges count whatever the session has set, or with 0 no more. Answers what
+    /// to go back to.
+    int lend(int role) {
+        int before = lent;
+        lent = role;
+        return before;
+    }
+
+    @Override
+    public void runRestricted(int role, Runnable work) {
+        boolean was = isRestricted;
+        isRestricted = true;
+        try {
+            context.settings.keepDuring(() -> runAs(role, work));
+        } finally {
+            isRestricted = was;
+        }
+    }
+
+    @Override
+    public void checkNotRestricted(String what) {
+        if (isRestricted) {
+            throw denied("cannot " + what + " within security-restricted operation");
+        }
     }
 
     @Override
@@ -171,7 +254,7 @@ final class SessionState implements Backend, Settings.Session {
     public @Nullable String computed(String name) {
         return switch (name) {
             case "session_authorization" -> context.login.user();
-            case "is_superuser" -> onOff(superusers.getOrDefault(currentUser(), false));
+            case "is_superuser" -> onOff(chosen().wasSuperuser());
             case "in_hot_standby" -> onOff(isStandby());
             case "transaction_isolation" -> context.block.modes().isolation();
             case "transaction_read_only" -> onOff(context.block.modes().isReadOnly());
@@ -213,14 +296,14 @@ final class SessionState implements Backend, Settings.Session {
                 return value;
             }
             case "role" -> {
-                if (!value.equals(NONE)) {
-                    context.beginStatement(false);
-                    checkRole(context.view(), value);
+                if (!isRestoring) {
+                    checkNotLent("role");
+                    checkRole(value);
                 }
                 return value;
             }
             case "session_authorization" -> {
-                return authorization(value.isEmpty() ? context.login.user() : value);
+                return authorization(value, isLocal);
             }
             default -> {
                 return value;
@@ -270,14 +353,28 @@ final class SessionState implements Backend, Settings.Session {
         return status == null ? null : status.label();
     }
 
-    /// Gives the session a role until its transaction ends, whether it may have it or not: that of
-    /// a function's owner, or the one from before the function.
-    void lend(@Nullable String role) {
-        isLending = true;
+    /// Goes back to a role that the session has had; null for that with which it began.
+    void restoreRole(@Nullable String role, boolean isLocal) {
+        isRestoring = true;
         try {
-            context.settings.set("role", role, true);
+            context.settings.set("role", role, isLocal);
         } finally {
-            isLending = false;
+            isRestoring = false;
+        }
+    }
+
+    /// Else code that runs as its owner could become whoever has called it.
+    private void checkNotLent(String parameter) {
+        if (lent != 0) {
+            throw denied(
+                    "cannot set parameter \"" + parameter + "\" within security-definer function");
+        }
+    }
+
+    private void checkRole(String name) {
+        if (!name.equals(NONE)) {
+            context.beginStatement(false);
+            checkRole(context.view(), name);
         }
     }
 
@@ -287,29 +384,35 @@ final class SessionState implements Backend, Settings.Session {
             return;
         }
         var wanted = role(catalog, name);
-        var user = catalog.role(sessionUser());
-        boolean may =
-                isLending
-                        || superusers.getOrDefault(sessionUser(), false)
-                        || (user != null && new Rights(catalog, user).mayBecome(wanted.oid()));
-        if (!may) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied to set role \"" + name + "\"");
+        var user = catalog.role(sessionRole());
+        if (user == null || !new Rights(catalog, user).mayBecome(wanted.oid())) {
+            throw denied("permission denied to set role \"" + name + "\"");
         }
-        superusers.put(name, wanted.isSuperuser());
+        roles.put(name, new Taken(wanted.oid(), wanted.isSuperuser()));
     }
 
-    private String authorization(String name) {
+    /// What SET ROLE has said ends with it.
+    ///
+    /// @param name empty for who has signed on
+    private String authorization(String name, boolean isLocal) {
+        checkNotLent("session_authorization");
+        if (name.isEmpty()) {
+            users.remove(context.login.user());
+            restoreRole(null, isLocal);
+            return context.login.user();
+        }
         context.beginStatement(false);
         var wanted = role(context.view(), name);
-        if (!context.login.isSuperuser() && !name.equals(context.login.user())) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE,
-                    "permission denied to set session authorization \"" + name + "\"");
+        if (!signedOn.wasSuperuser() && wanted.oid() != signedOn.oid()) {
+            throw denied("permission denied to set session authorization \"" + name + "\"");
         }
-        superusers.put(name, wanted.isSuperuser());
+        users.put(name, new Taken(wanted.oid(), wanted.isSuperuser()));
+        restoreRole(NONE, isLocal);
         return name;
+    }
+
+    private static SqlException denied(String message) {
+        return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message);
     }
 
     private static CatalogView.Role role(CatalogView catalog, String name) {

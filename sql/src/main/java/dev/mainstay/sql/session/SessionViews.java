@@ -1,6 +1,8 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.system.ServerRows;
 import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Backends.Activity;
@@ -29,7 +31,8 @@ final class SessionViews implements ServerRows {
     private static final int READ_ALL_STATS = 3375;
 
     /// What is shown of sessions of others.
-    private static final Set<String> SEEN_BY_ALL = Set.of("member", "pid", "usesysid", "usename");
+    private static final Set<String> SEEN_BY_ALL =
+            Set.of("member", "datid", "datname", "pid", "usesysid", "usename", "application_name");
 
     private final Context context;
 
@@ -139,6 +142,7 @@ final class SessionViews implements ServerRows {
         row.put("datid", (long) BuiltIn.DATABASE);
         row.put("datname", session.database());
         row.put("pid", session.processId());
+        row.put("usesysid", Integer.toUnsignedLong(session.role()));
         row.put("usename", session.user());
         row.put("application_name", session.applicationName());
         row.put("client_addr", session.clientAddress());
@@ -158,12 +162,15 @@ final class SessionViews implements ServerRows {
     /// As this session may see them.
     private List<Map<String, @Nullable Object>> completed(
             List<Map<String, @Nullable Object>> rows) {
-        var self = context.view().role(context.state.currentUser());
+        var self = context.view().role(context.state.currentRole());
         var rights = self == null ? null : new Rights(context.view(), self);
         boolean seesAll = rights != null && rights.isMemberOf(READ_ALL_STATS);
         for (var row : rows) {
-            var role = row.get("usename") instanceof String user ? context.view().role(user) : null;
-            row.put("usesysid", role == null ? null : Integer.toUnsignedLong(role.oid()));
+            var role = roleOf(row, context.view());
+            if (role != null) {
+                row.put("usesysid", Integer.toUnsignedLong(role.oid()));
+                row.put("usename", role.name());
+            }
             row.put("client_addr", address((String) row.get("client_addr")));
             boolean isOwn = rights != null && role != null && rights.isMemberOf(role.oid());
             if (!seesAll && !isOwn && row.containsKey("pid")) {
@@ -174,16 +181,25 @@ final class SessionViews implements ServerRows {
         return rows;
     }
 
+    /// Whose session a row of `pg_stat_activity` shows. Members of earlier builds tell only a name.
+    static @Nullable Role roleOf(Map<String, ? extends @Nullable Object> row, CatalogView catalog) {
+        if (row.get("usesysid") instanceof Long oid) {
+            return catalog.role(oid.intValue());
+        }
+        return row.get("usename") instanceof String name ? catalog.role(name) : null;
+    }
+
     /// What others' statements say is for those who may see their sessions.
     private List<Map<String, @Nullable Object>> statements() {
-        var self = context.view().role(context.state.currentUser());
+        var self = context.view().role(context.state.currentRole());
         var rights = self == null ? null : new Rights(context.view(), self);
         var rows = context.node.counters().statements.rows();
         for (var row : rows) {
-            var role = context.view().role(String.valueOf(row.get("usename")));
-            row.put("userid", role == null ? null : Integer.toUnsignedLong(role.oid()));
             row.put("dbid", (long) BuiltIn.DATABASE);
-            boolean isOwn = rights != null && role != null && rights.isMemberOf(role.oid());
+            boolean isOwn =
+                    rights != null
+                            && row.get("userid") instanceof Long role
+                            && rights.isMemberOf(role.intValue());
             if (!isOwn && (rights == null || !rights.isMemberOf(READ_ALL_STATS))) {
                 row.remove("queryid");
                 row.put("query", "<insufficient privilege>");

@@ -75,16 +75,22 @@ public final class Sessions implements Backends, AutoCloseable {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
         }
+        int role = login.role() != 0 ? login.role() : roleOf(login.user());
         while (true) {
             int number = sequence.incrementAndGet() & ((1 << SEQUENCE_BITS) - 1);
             int processId = node << SEQUENCE_BITS | number;
             if (number != 0 && !open.containsKey(processId)) {
-                var session = new Session(new Context(this, processId, login, client));
+                var session = new Session(new Context(this, processId, login, role, client));
                 open.put(processId, session);
                 counters.sessions.increment();
                 return session;
             }
         }
+    }
+
+    private int roleOf(String user) {
+        var role = look().role(user);
+        return role == null ? 0 : role.oid();
     }
 
     void forget(int processId) {

@@ -14,7 +14,7 @@ final class StatementTimes {
     private static final int KINDS_MAX = 5_000;
     private static final double MILLI = 1e6;
 
-    private record Whose(String user, long id) {}
+    private record Whose(int role, long id) {}
 
     private final Map<Whose, Sums> all = new HashMap<>();
 
@@ -46,8 +46,8 @@ final class StatementTimes {
         }
     }
 
-    synchronized void add(String user, Engine.Kind kind, long nanos, long rows) {
-        var whose = new Whose(user, kind.id());
+    synchronized void add(int role, Engine.Kind kind, long nanos, long rows) {
+        var whose = new Whose(role, kind.id());
         if (all.size() >= KINDS_MAX && !all.containsKey(whose)) {
             forgetRare();
         }
@@ -67,12 +67,11 @@ final class StatementTimes {
         all.clear();
     }
 
-    /// With the user's name under `usename`.
     synchronized List<Map<String, @Nullable Object>> rows() {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         all.forEach((whose, sums) -> {
             var row = new HashMap<String, @Nullable Object>();
-            row.put("usename", whose.user);
+            row.put("userid", Integer.toUnsignedLong(whose.role));
             row.put("toplevel", true);
             row.put("queryid", whose.id);
             row.put("query", sums.text);

@@ -26,6 +26,8 @@ public final class Settings {
         /// Names for values of the reg* types.
         ObjectNames names();
 
+        boolean isSuperuser();
+
         /// The value of a parameter that follows from the session's state, as
         /// `transaction_read_only`; null for all others.
         @Nullable String computed(String name);
@@ -191,6 +193,16 @@ public final class Settings {
         }
     }
 
+    /// Whatever the work sets is undone when it ends.
+    public void keepDuring(Runnable work) {
+        var before = state;
+        try {
+            work.run();
+        } finally {
+            enter(before);
+        }
+    }
+
     /// RESET ALL.
     public void resetAll() {
         var keys = new ArrayList<>(state.session().keySet());
@@ -265,7 +277,7 @@ public final class Settings {
 
     private void checkContext(Setting setting, String name) {
         boolean isGuarded = setting.context() == Setting.Context.SUPERUSER;
-        checkContext(setting, name, isGuarded && isOn("is_superuser"));
+        checkContext(setting, name, isGuarded && session.isSuperuser());
     }
 
     private static void checkContext(Setting setting, String name, boolean isSuperuser) {

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.table.ForeignKeys.Reference;
@@ -49,7 +50,7 @@ final class ChildActions {
                                         constraint.name(),
                                         reference.child().name()))
                 .withDetail(
-                        "Key %s is still referenced from table \"%s\"."
+                        "%s is still referenced from table \"%s\"."
                                 .formatted(
                                         violations.key(
                                                 ForeignKeys.foreign(reference).columns(), key),
@@ -73,10 +74,24 @@ final class ChildActions {
         return execution.transaction().getNewest(entry) != null;
     }
 
-    /// CASCADE (c), SET NULL (n), SET DEFAULT (d).
+    /// CASCADE (c), SET NULL (n), SET DEFAULT (d), as the owner of the child.
     ///
     /// @param now the key's new values, null if its row was deleted
     void follow(
+            TableLayout parent,
+            Reference reference,
+            @Nullable Object[] key,
+            @Nullable Object @Nullable [] now,
+            char action) {
+        execution
+                .env()
+                .service(Backend.class)
+                .runAs(
+                        reference.child().owner(),
+                        () -> change(parent, reference, key, now, action));
+    }
+
+    private void change(
             TableLayout parent,
             Reference reference,
             @Nullable Object[] key,

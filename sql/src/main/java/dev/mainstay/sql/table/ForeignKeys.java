@@ -6,6 +6,7 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -234,6 +235,7 @@ final class ForeignKeys {
                 trigger.isDeferrable()
                         && execution.transaction().isDeferred(trigger.oid(), trigger.isDeferred());
         if (isDeferred) {
+            execution.env().service(Backend.class).checkNotRestricted("fire deferred trigger");
             execution.transaction().beforeCommit(trigger.oid(), call);
         } else {
             triggers.add(call);

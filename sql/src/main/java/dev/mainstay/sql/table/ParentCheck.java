@@ -82,7 +82,7 @@ final class ParentCheck {
             var violations = new Violations(child, execution);
             throw violation(constraint, child)
                     .withDetail(
-                            "Key %s is not present in table \"%s\"."
+                            "%s is not present in table \"%s\"."
                                     .formatted(
                                             violations.key(constraint.columns(), values),
                                             parent.name()));

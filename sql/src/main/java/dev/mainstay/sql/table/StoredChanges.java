@@ -46,7 +46,7 @@ public final class StoredChanges implements ChangeTexts {
     /// By the storage number of their rows.
     private Map<Integer, TableLayout> readable() {
         var catalog = env.catalog();
-        var role = catalog.role(env.service(Backend.class).currentUser());
+        var role = catalog.role(env.service(Backend.class).currentRole());
         var tables = new HashMap<Integer, TableLayout>();
         if (role != null) {
             var rights = new Rights(catalog, role);

@@ -9,6 +9,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Memory;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -93,6 +94,13 @@ public final class StoredRewrite implements TableRewrite {
 
     @Override
     public void fill(Work work, Relation table, Relation.Index index) {
+        // Its expressions may call functions of the table's owner.
+        work.env()
+                .service(Backend.class)
+                .runRestricted(table.owner(), () -> build(work, table, index));
+    }
+
+    private void build(Work work, Relation table, Relation.Index index) {
         try (var execution = execution(work)) {
             var layout = tables.layout(table, execution);
             var rules = work.env().service(TableRules.class).of(table);

@@ -5,7 +5,9 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.catalog.StoredTexts;
+import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +69,10 @@ final class Violations {
                         SqlState.UNIQUE_VIOLATION,
                         "duplicate key value violates unique constraint \"%s\""
                                 .formatted(index.name()))
-                .withDetail("Key %s already exists.".formatted(key(index, values)))
+                .withDetail(
+                        mayShow(index.parts().stream().map(Relation.Part::column).toList())
+                                ? "Key %s already exists.".formatted(key(index, values))
+                                : null)
                 .about(schema(), table.name(), null, null, index.name());
     }
 
@@ -98,23 +103,40 @@ final class Violations {
         return "(%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
     }
 
-    /// The columns of a foreign key or what they refer to, as `(a)=(1)`.
-    String key(List<Integer> columns, @Nullable Object[] values) {
-        var names = columns.stream().map(number -> table.column(number).name()).toList();
-        var types = columns.stream().map(number -> layout.types().get(number - 1)).toList();
-        return "(%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
+    /// Errors show only what the session's user could read.
+    private boolean mayShow(List<Integer> columns) {
+        int role = execution.env().service(Backend.class).currentRole();
+        return AccessControl.mayRead(execution.catalog(), role, table, columns);
     }
 
-    private String failingRow(@Nullable Object[] row) {
+    /// The columns of a foreign key or what they refer to, as `Key (a)=(1)`.
+    String key(List<Integer> columns, @Nullable Object[] values) {
+        if (!mayShow(columns)) {
+            return "Key";
+        }
+        var names = columns.stream().map(number -> table.column(number).name()).toList();
+        var types = columns.stream().map(number -> layout.types().get(number - 1)).toList();
+        return "Key (%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
+    }
+
+    private @Nullable String failingRow(@Nullable Object[] row) {
+        var names = new ArrayList<String>();
         var types = new ArrayList<PgType>();
         var values = new ArrayList<@Nullable Object>();
         for (var column : table.columns()) {
-            if (!column.isDropped()) {
+            if (!column.isDropped() && mayShow(List.of(column.number()))) {
+                names.add(column.name());
                 types.add(layout.types().get(column.number() - 1));
                 values.add(row[column.number() - 1]);
             }
         }
-        return "Failing row contains (%s).".formatted(texts(types, values.toArray(), true));
+        var shown = texts(types, values.toArray(), true);
+        if (mayShow(List.of(0))) {
+            return "Failing row contains (%s).".formatted(shown);
+        }
+        return names.isEmpty()
+                ? null
+                : "Failing row contains (%s) = (%s).".formatted(String.join(", ", names), shown);
     }
 
     private String texts(List<PgType> types, @Nullable Object[] values, boolean isCut) {

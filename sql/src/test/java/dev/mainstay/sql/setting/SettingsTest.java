@@ -20,6 +20,11 @@ class SettingsTest {
                         }
 
                         @Override
+                        public boolean isSuperuser() {
+                            return true;
+                        }
+
+                        @Override
                         public @Nullable String computed(String name) {
                             return name.equals("in_hot_standby") ? "off" : null;
                         }

@@ -67,9 +67,9 @@ final class Conversions {
         var env = compiler.execution.env();
         int sequence = next.sequence();
         return switch (next.type()) {
-            case Oids.INT2 -> (_, _) -> (short) env.service(Sequences.class).next(sequence);
-            case Oids.INT4 -> (_, _) -> (int) env.service(Sequences.class).next(sequence);
-            default -> (_, _) -> env.service(Sequences.class).next(sequence);
+            case Oids.INT2 -> (_, _) -> (short) env.service(Sequences.class).nextIdentity(sequence);
+            case Oids.INT4 -> (_, _) -> (int) env.service(Sequences.class).nextIdentity(sequence);
+            default -> (_, _) -> env.service(Sequences.class).nextIdentity(sequence);
         };
     }
 }

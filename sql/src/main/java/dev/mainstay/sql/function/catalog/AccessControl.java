@@ -1,15 +1,16 @@
 package dev.mainstay.sql.function.catalog;
 
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.Rights.Target;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.query.Access;
 import dev.mainstay.sql.query.Accesses;
 import dev.mainstay.sql.query.Query;
@@ -24,16 +25,21 @@ public final class AccessControl {
     private static final Set<String> SECRET =
             Set.of(
                     "pg_authid",
+                    "pg_config",
+                    "pg_file_settings",
+                    "pg_hba_file_rules",
+                    "pg_ident_file_mappings",
                     "pg_largeobject",
+                    "pg_replication_origin_status",
+                    "pg_shadow",
                     "pg_statistic",
                     "pg_statistic_ext_data",
                     "pg_user_mapping");
 
-    private final CatalogView catalog;
     private final Rights rights;
 
     private AccessControl(CatalogView catalog, Role role) {
-        this.catalog = catalog;
+
         this.rights = new Rights(catalog, role);
     }
 
@@ -44,12 +50,10 @@ public final class AccessControl {
 
     private static boolean isInvoked(int view, CatalogView catalog) {
         var relation = catalog.relation(view);
-        return relation != null
-                && List.of("true", "on", "1", "yes")
-                        .contains(relation.options().getOrDefault("security_invoker", ""));
+        return relation != null && relation.isOn("security_invoker");
     }
 
-    public static void check(CatalogView catalog, String user, List<Access> accesses) {
+    public static void check(CatalogView catalog, int user, List<Access> accesses) {
         if (accesses.isEmpty()) {
             return;
         }
@@ -65,7 +69,7 @@ public final class AccessControl {
             }
             var view = access.asOwnerOf() == 0 ? null : catalog.relation(access.asOwnerOf());
             if (view == null) {
-                own.checkSchema(relation);
+
                 own.check(relation, access);
                 continue;
             }
@@ -76,20 +80,25 @@ public final class AccessControl {
         }
     }
 
-    /// The role, or null for a superuser. 42704 if it has been dropped or renamed: its sessions go
-    /// on, without any right.
-    private static @Nullable Role limited(CatalogView catalog, String user) {
+    /// The role, or null for a superuser. 42704 if it has been dropped: its sessions go on, without
+    /// any right.
+    private static @Nullable Role limited(CatalogView catalog, int user) {
         var role = catalog.role(user);
         if (role == null) {
-            throw new SqlException(
-                    SqlState.UNDEFINED_OBJECT, "role \"" + user + "\" does not exist");
+            throw gone(user);
         }
         return role.isSuperuser() ? null : role;
     }
 
+    /// For a session whose role has been dropped.
+    public static SqlException gone(int role) {
+        return new SqlException(
+                SqlState.UNDEFINED_OBJECT, "invalid role OID: " + Integer.toUnsignedString(role));
+    }
+
     /// That the role has at least one of these privileges on the relation.
     public static void checkAny(
-            CatalogView catalog, String user, Relation relation, String privileges) {
+            CatalogView catalog, int user, Relation relation, String privileges) {
         var role = limited(catalog, user);
         if (role == null) {
             return;
@@ -102,87 +111,52 @@ public final class AccessControl {
     }
 
     /// That a role may call a function.
-    public static void checkExecute(CatalogView catalog, String user, Routine routine) {
+    public static void checkExecute(CatalogView catalog, int user, Routine routine) {
         var role = limited(catalog, user);
         if (role == null) {
             return;
         }
-        var target = new Target(BuiltIn.CLASS_PROCEDURE, routine.oid(), 0, 'f', routine.owner());
-        if (!new Rights(catalog, role).has(target, 'X', false)) {
+        if (!new Rights(catalog, role).has(Rights.routine(routine), 'X', false)) {
             throw denied(routine.kind() == 'p' ? "procedure" : "function", routine.name());
         }
     }
 
     /// Whether a role may look up what is in a schema.
-    public static boolean mayUse(CatalogView catalog, String user, Namespace schema) {
+    public static boolean mayUse(CatalogView catalog, int user, Namespace schema) {
         var role = catalog.role(user);
-        return role == null
-                || role.isSuperuser()
-                || new Rights(catalog, role).has(usable(schema), 'U', false);
+        return new Rights(catalog, role == null ? Rights.nobody(user) : role)
+                .has(Rights.schema(schema), 'U', false);
     }
 
-    private static Target usable(Namespace schema) {
-        return new Target(BuiltIn.CLASS_NAMESPACE, schema.oid(), 0, 'n', schema.owner());
-    }
-
-    /// Those of some privileges on an object that the role may hand on. 42501 if it has no right on
-    /// the object at all.
-    public static String grantable(
-            CatalogView catalog, String user, ObjectRights object, String privileges) {
-        var role = limited(catalog, user);
-        if (role == null) {
-            return privileges;
-        }
-        var rights = new Rights(catalog, role);
-        if (rights.isMemberOf(object.owner())) {
-            return privileges;
-        }
-        var target =
-                new Target(
-                        object.catalog(),
-                        object.object(),
-                        object.column(),
-                        object.kind(),
-                        object.owner());
-        var allowed = new StringBuilder();
-        for (int i = 0; i < privileges.length(); i++) {
-            char letter = privileges.charAt(i);
-            if (rights.has(target, letter, true)) {
-                allowed.append(letter);
-            }
-        }
-        if (allowed.isEmpty() && !hasAny(rights, target)) {
-            throw new SqlException(
-                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for " + object.shown());
-        }
-        return allowed.toString();
-    }
-
-    private static boolean hasAny(Rights rights, Target target) {
-        var all = Privileges.all(target.kind());
-        for (int i = 0; i < all.length(); i++) {
-            if (rights.has(target, all.charAt(i), false)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /// An object with grants.
-    ///
-    /// @param kind as [dev.mainstay.sql.catalog.Privileges#all] has it
-    /// @param shown as errors call it, as `table users`
-    public record ObjectRights(
-            int catalog, int object, int column, char kind, int owner, String shown) {}
-
-    private void checkSchema(Relation relation) {
-        var schema = catalog.namespace(relation.namespace());
-        if (schema == null || relation.session() != 0) {
+    /// That the session's user may name what lies in a schema. The search path holds only such, and
+    /// the session's own temporary one.
+    public static void checkSchema(Env env, CatalogView catalog, int namespace) {
+        if (catalog.searchPath().contains(namespace)) {
             return;
         }
-        if (!rights.has(usable(schema), 'U', false)) {
+        var schema = catalog.namespace(namespace);
+        if (schema != null && !mayUse(catalog, env.service(Backend.class).currentRole(), schema)) {
             throw denied("schema", schema.name());
         }
+    }
+
+    /// Whether it is one of the computed relations that everybody may read.
+    static boolean isPublic(Relation relation) {
+        return Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0
+                && relation.oid() != BuiltIn.ETCD_KEYS
+                && !SECRET.contains(relation.name());
+    }
+
+    /// Whether an error may show the role these columns of a row; 0 stands for all.
+    public static boolean mayRead(
+            CatalogView catalog, int user, Relation table, List<Integer> columns) {
+        var role = catalog.role(user);
+        if (role == null) {
+            return false;
+        }
+        var control = new AccessControl(catalog, role);
+        return control.hasColumn(table, 0, 'r')
+                || columns.stream().allMatch(column -> control.hasColumn(table, column, 'r'));
     }
 
     private static SqlException denied(String kind, String name) {
@@ -191,11 +165,7 @@ public final class AccessControl {
     }
 
     private void check(Relation relation, Access access) {
-        boolean isSystem =
-                relation.namespace() == BuiltIn.PG_CATALOG
-                        || relation.namespace() == BuiltIn.INFORMATION_SCHEMA
-                        || (relation.namespace() == BuiltIn.HA && relation.kind() == 'v');
-        if (isSystem && access.privileges().equals("r") && !SECRET.contains(relation.name())) {
+        if (isPublic(relation) && access.privileges().equals("r")) {
             return;
         }
         for (char privilege : access.privileges().toCharArray()) {

@@ -3,7 +3,6 @@ package dev.mainstay.sql.function.catalog;
 import static dev.mainstay.sql.function.catalog.Results.oid;
 
 import dev.mainstay.sql.catalog.BuiltIn;
-import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Relation;
@@ -35,7 +34,7 @@ final class PrivilegeFunctions {
         register(builtins, "schema", 'n', PrivilegeFunctions::schema);
         register(builtins, "database", 'd', PrivilegeFunctions::database);
         register(builtins, "type", 'T', PrivilegeFunctions::type);
-        register(builtins, "function", 'f', (call, f) -> builtIn(call, f, Oids.REGPROCEDURE, 'f'));
+        register(builtins, "function", 'f', PrivilegeFunctions::routine);
         register(builtins, "language", 'l', (_, l) -> new Target(0, oid(l), 0, 'l', 10));
         register(builtins, "tablespace", 't', (_, t) -> new Target(0, oid(t), 0, 't', 10));
         builtins.many("has_any_column_privilege_name", (call, a) -> any(call, null, a))
@@ -83,14 +82,18 @@ final class PrivilegeFunctions {
 
     private static Role user(Call call, @Nullable Object user) {
         var catalog = call.env().catalog();
-        var name = user == null ? call.env().service(Backend.class).currentUser() : user;
+        Object name =
+                user != null
+                        ? user
+                        : (Object)
+                                Integer.toUnsignedLong(
+                                        call.env().service(Backend.class).currentRole());
         var role = name instanceof Long ? catalog.role(oid(name)) : catalog.role(name.toString());
         if (role != null) {
             return role;
         }
         if (name instanceof Long) {
-            return new Role(
-                    oid(name), "", false, false, false, false, false, false, false, 0, null, null);
+            return Rights.nobody(oid(name));
         }
         throw new SqlException(SqlState.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
     }
@@ -118,9 +121,7 @@ final class PrivilegeFunctions {
             throw new SqlException(
                     SqlState.INVALID_SCHEMA_NAME, "schema \"" + schema + "\" does not exist");
         }
-        return found == null
-                ? null
-                : new Target(BuiltIn.CLASS_NAMESPACE, found.oid(), 0, 'n', found.owner());
+        return found == null ? null : Rights.schema(found);
     }
 
     private static @Nullable Target database(Call call, @Nullable Object database) {
@@ -133,17 +134,19 @@ final class PrivilegeFunctions {
             throw new SqlException(
                     SqlState.INVALID_CATALOG_NAME, "database \"" + database + "\" does not exist");
         }
-        return isKnown
-                ? new Target(BuiltIn.CLASS_DATABASE, BuiltIn.DATABASE, 0, 'd', BuiltIn.SUPERUSER)
-                : null;
+        return isKnown ? Rights.DATABASE : null;
     }
 
     private static @Nullable Target type(Call call, @Nullable Object type) {
         var target = builtIn(call, type, Oids.REGTYPE, 'T');
         var user = call.env().catalog().userType(target.object());
-        return user == null
-                ? target
-                : new Target(BuiltIn.CLASS_TYPE, user.oid(), 0, 'T', user.owner());
+        return user == null ? target : Rights.type(user);
+    }
+
+    private static Target routine(Call call, @Nullable Object function) {
+        var target = builtIn(call, function, Oids.REGPROCEDURE, 'f');
+        var routine = call.env().catalog().routine(target.object());
+        return routine == null ? target : Rights.routine(routine);
     }
 
     private static Target builtIn(Call call, @Nullable Object object, int names, char kind) {
@@ -162,7 +165,7 @@ final class PrivilegeFunctions {
         var rights = new Rights(call.env().catalog(), role);
         for (var name : String.valueOf(privileges).split(",", -1)) {
             var wanted = Wanted.of(name, kind);
-            if (isSystem(target) && wanted.letter == 'r' && !wanted.withOption) {
+            if (isPublic(call, target) && wanted.letter == 'r' && !wanted.withOption) {
                 return true;
             }
             if (rights.has(target, wanted.letter, wanted.withOption)) {
@@ -172,10 +175,11 @@ final class PrivilegeFunctions {
         return false;
     }
 
-    /// Everybody may read what is computed.
-    private static boolean isSystem(Target target) {
+    private static boolean isPublic(Call call, Target target) {
+        var relation = call.env().catalog().relation(target.object());
         return target.catalog() == BuiltIn.CLASS_RELATION
-                && Integer.compareUnsigned(target.object(), CatalogKeys.FIRST_OID) < 0;
+                && relation != null
+                && AccessControl.isPublic(relation);
     }
 
     private record Wanted(char letter, boolean withOption) {
@@ -259,7 +263,8 @@ final class PrivilegeFunctions {
             var name = part.strip().toUpperCase(Locale.ROOT);
             boolean has =
                     switch (name) {
-                        case "USAGE", "MEMBER" -> rights.isMemberOf(wanted);
+                        case "USAGE" -> rights.isMemberOf(wanted);
+                        case "MEMBER" -> rights.mayBecome(wanted);
                         case "MEMBER WITH GRANT OPTION",
                                 "MEMBER WITH ADMIN OPTION",
                                 "USAGE WITH GRANT OPTION",

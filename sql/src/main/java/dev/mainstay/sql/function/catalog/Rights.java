@@ -2,28 +2,43 @@ package dev.mainstay.sql.function.catalog;
 
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Grants;
 import dev.mainstay.sql.catalog.Membership;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserType;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /// What one role may do, by itself, as everybody, and by the roles that it is a member of.
 public final class Rights {
 
+    public static final Target DATABASE =
+            new Target(BuiltIn.CLASS_DATABASE, BuiltIn.DATABASE, 0, 'd', BuiltIn.SUPERUSER);
+
     private static final int READ_ALL = 6181;
     private static final int WRITE_ALL = 6182;
 
     private final CatalogView catalog;
     private final Role role;
-    private final Set<Integer> roles = new HashSet<>();
+
+    /// Itself first.
+    private final Set<Integer> roles = new LinkedHashSet<>();
 
     public Rights(CatalogView catalog, Role role) {
         this.catalog = catalog;
         this.role = role;
         addWithGroups(role.oid());
+    }
+
+    /// For a number that no role has: it may do what PUBLIC may.
+    static Role nobody(int oid) {
+        return new Role(oid, "", false, false, false, false, false, false, false, 0, null, null);
     }
 
     private void addWithGroups(int member) {
@@ -75,7 +90,7 @@ public final class Rights {
             if (object instanceof Membership m
                     && m.role() == other
                     && m.isAdmin()
-                    && roles.contains(m.member())) {
+                    && mayBecome(m.member())) {
                 return true;
             }
         }
@@ -83,18 +98,20 @@ public final class Rights {
     }
 
     /// An object whose grants are asked; `kind` as [Privileges#all] has it.
-    public record Target(int catalog, int object, int column, char kind, int owner) {}
+    public record Target(int catalog, int object, int column, char kind, int owner) {
+
+        /// The table of a column.
+        public Target whole() {
+            return new Target(catalog, object, 0, 'r', owner);
+        }
+    }
 
     /// @param withOption whether it must be allowed to hand the privilege on
     public boolean has(Target target, char privilege, boolean withOption) {
         if (role.isSuperuser()) {
             return true;
         }
-        boolean isTable = target.kind == 'r' || target.kind == 'c';
-        if (!withOption
-                && isTable
-                && ((privilege == 'r' && roles.contains(READ_ALL))
-                        || ("awd".indexOf(privilege) >= 0 && roles.contains(WRITE_ALL)))) {
+        if (!withOption && hasOnAll(target, privilege)) {
             return true;
         }
         boolean isOwner = roles.contains(target.owner);
@@ -111,7 +128,58 @@ public final class Rights {
         return false;
     }
 
-    private List<Grants.Grant> grants(Target target) {
+    /// By `pg_read_all_data` and `pg_write_all_data`. They do not open the keys of the etcd API,
+    /// which has permissions of its own.
+    private boolean hasOnAll(Target target, char privilege) {
+        return switch (target.kind) {
+            case 'r', 'c', 's' ->
+                    target.object != BuiltIn.ETCD_KEYS
+                            && (privilege == 'r'
+                                    ? roles.contains(READ_ALL)
+                                    : "awd".indexOf(privilege) >= 0 && roles.contains(WRITE_ALL));
+            case 'n' -> privilege == 'U' && (roles.contains(READ_ALL) || roles.contains(WRITE_ALL));
+            default -> false;
+        };
+    }
+
+    /// In whose name privileges are granted or revoked, and those for which that is allowed.
+    public record Grantor(int role, String privileges) {}
+
+    /// The owner if it may act for that one, else that of its roles which may hand on most.
+    public Grantor grantor(Target target, String wanted) {
+        if (isMemberOf(target.owner)) {
+            return new Grantor(target.owner, wanted);
+        }
+        var grants = new ArrayList<>(grants(target));
+        if (target.column != 0) {
+            grants.addAll(grants(target.whole()));
+        }
+        var best = new Grantor(role.oid(), "");
+        for (int own : roles) {
+            var options = new StringBuilder();
+            grants.stream()
+                    .filter(grant -> grant.grantee() == own)
+                    .forEach(grant -> options.append(grant.options()));
+            var allowed = Privileges.common(wanted, options.toString());
+            if (allowed.length() > best.privileges.length()) {
+                best = new Grantor(own, allowed);
+            }
+        }
+        return best;
+    }
+
+    /// Whether it has any privilege at all on the object, or on the table of a column.
+    public boolean hasAny(Target target) {
+        return Privileges.all(target.kind)
+                .chars()
+                .anyMatch(letter ->
+                        has(target, (char) letter, false)
+                                || (target.column != 0
+                                        && has(target.whole(), (char) letter, false)));
+    }
+
+    /// What is granted on the object.
+    public List<Grants.Grant> grants(Target target) {
         var grants = catalog.grants(target.catalog, target.object, target.column);
         return grants == null ? Privileges.defaults(target.kind, target.owner) : grants.list();
     }
@@ -120,5 +188,17 @@ public final class Rights {
     public static Target table(dev.mainstay.sql.catalog.Relation relation, int column) {
         char kind = column != 0 ? 'c' : relation.kind() == 'S' ? 's' : 'r';
         return new Target(BuiltIn.CLASS_RELATION, relation.oid(), column, kind, relation.owner());
+    }
+
+    public static Target routine(Routine routine) {
+        return new Target(BuiltIn.CLASS_PROCEDURE, routine.oid(), 0, 'f', routine.owner());
+    }
+
+    public static Target schema(Namespace schema) {
+        return new Target(BuiltIn.CLASS_NAMESPACE, schema.oid(), 0, 'n', schema.owner());
+    }
+
+    public static Target type(UserType type) {
+        return new Target(BuiltIn.CLASS_TYPE, type.oid(), 0, 'T', type.owner());
     }
 }

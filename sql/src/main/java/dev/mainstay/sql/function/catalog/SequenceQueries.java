@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.function.Sequences;
+import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,7 @@ final class SequenceQueries {
         return call.env().service(Sequences.class);
     }
 
-    private static Relation sequence(Call call, @Nullable Object id) {
+    private static Relation sequence(Call call, @Nullable Object id, String privileges) {
         var relation = call.env().catalog().relation(oid(id));
         if (relation == null) {
             throw new SqlException(
@@ -40,16 +41,21 @@ final class SequenceQueries {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not a sequence");
         }
+        AccessControl.checkAny(
+                call.env().catalog(),
+                call.env().service(Backend.class).currentRole(),
+                relation,
+                privileges);
         return relation;
     }
 
     private static @Nullable Object last(Call call, @Nullable Object id) {
-        var state = values(call).state(sequence(call, id).oid());
+        var state = values(call).state(sequence(call, id, "Ur").oid());
         return state.isCalled() ? state.last() : null;
     }
 
     private static @Nullable Object parameters(Call call, @Nullable Object id) {
-        var sequence = sequence(call, id).sequence();
+        var sequence = sequence(call, id, "Urw").sequence();
         return sequence == null
                 ? null
                 : Results.row(

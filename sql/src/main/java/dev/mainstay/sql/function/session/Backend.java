@@ -16,12 +16,33 @@ public interface Backend {
     /// Where the client is, or with `isServer` where it has connected to; null without a network.
     @Nullable Address address(boolean isServer);
 
-    /// Whose privileges count; changes with SET ROLE.
+    /// The number of the role whose privileges count; changes with SET ROLE, and in code that runs
+    /// as its owner. It may have been dropped.
+    int currentRole();
+
+    int sessionRole();
+
+    /// What [#currentRole] is called now; only to be shown.
     String currentUser();
 
     String sessionUser();
 
+    /// Whether [#currentRole] is one now, or has the privileges of this role.
+    boolean isMemberOf(int role);
+
     boolean isSuperuser();
+
+    /// Does something with the privileges of a role, which it cannot put off.
+    void runAs(int role, Runnable work);
+
+    /// As [#runAs], for code that whoever runs the statement has not asked for: it can leave
+    /// nothing behind in the session.
+    void runRestricted(int role, Runnable work);
+
+    /// 42501 within [#runRestricted].
+    ///
+    /// @param what as `create temporary table`
+    void checkNotRestricted(String what);
 
     /// Whether it can only read because another node leads.
     boolean isStandby();

@@ -16,6 +16,7 @@ public interface Backends {
             int processId,
             String database,
             String user,
+            int role,
             String applicationName,
             @Nullable String clientAddress,
             int clientPort,

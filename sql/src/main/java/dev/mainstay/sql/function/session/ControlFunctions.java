@@ -26,6 +26,7 @@ public final class ControlFunctions {
     /// PostgreSQL's marks for what is older than all.
     private static final long FIRST_NORMAL = 3;
 
+    private static final int MONITOR = 3373;
     private static final int CONTROL_VERSION = 1300;
     private static final int CATALOG_VERSION = 202_209_061;
 
@@ -49,9 +50,9 @@ public final class ControlFunctions {
                                         .end());
     }
 
-    /// For superusers, as in PostgreSQL, unless others are granted it.
+    /// For superusers and `pg_monitor`.
     private static Iterator<@Nullable Object> logFiles(Call call) {
-        if (!call.env().service(Backend.class).isSuperuser()) {
+        if (!call.env().service(Backend.class).isMemberOf(MONITOR)) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function pg_ls_waldir");
         }
