@@ -49,10 +49,29 @@ public final class Rights {
         if (known != null && !known.inherits()) {
             return;
         }
-        for (var object : catalog.objects()) {
-            if (object instanceof Membership m && m.member() == member) {
+        for (var m : memberships()) {
+            if (m.member() == member) {
                 addWithGroups(m.role());
             }
+        }
+    }
+
+    /// Looked for once in each state of the catalog: rights are asked for with every statement.
+    private List<Membership> memberships() {
+        var kept = catalog.derived().computeIfAbsent("memberships", _ -> Memberships.in(catalog));
+        return ((Memberships) kept).all;
+    }
+
+    private record Memberships(List<Membership> all) {
+
+        static Memberships in(CatalogView catalog) {
+            var all = new ArrayList<Membership>();
+            for (var object : catalog.objects()) {
+                if (object instanceof Membership m) {
+                    all.add(m);
+                }
+            }
+            return new Memberships(List.copyOf(all));
         }
     }
 
@@ -70,11 +89,8 @@ public final class Rights {
         if (member == group) {
             return true;
         }
-        for (var object : catalog.objects()) {
-            if (object instanceof Membership m
-                    && m.member() == member
-                    && seen.add(m.role())
-                    && leadsTo(m.role(), group, seen)) {
+        for (var m : memberships()) {
+            if (m.member() == member && seen.add(m.role()) && leadsTo(m.role(), group, seen)) {
                 return true;
             }
         }
@@ -86,11 +102,8 @@ public final class Rights {
         if (role.isSuperuser()) {
             return true;
         }
-        for (var object : catalog.objects()) {
-            if (object instanceof Membership m
-                    && m.role() == other
-                    && m.isAdmin()
-                    && mayBecome(m.member())) {
+        for (var m : memberships()) {
+            if (m.role() == other && m.isAdmin() && mayBecome(m.member())) {
                 return true;
             }
         }
