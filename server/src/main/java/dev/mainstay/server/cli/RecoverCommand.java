@@ -58,7 +58,7 @@ final class RecoverCommand implements Callable<Integer> {
         }
         var token = Authority.isIn(config.directory()) ? " --token TOKEN (mainstay token)" : "";
         Cli.print(
-                "recovered; start it with: mainstay server --config %s%nThe others join it with empty data directories: mainstay server --config … --join %s%s"
+                "recovered; start it with: mainstay server --config %s%nThe others join it with empty data directories: mainstay server --config FILE --join %s%s"
                         .formatted(file, Addresses.newMember(config).grpcAddress(), token));
         return 0;
     }

@@ -99,7 +99,7 @@ class AnswerBudgetTest {
     /// Until the answers that were asked for have taken all the room that they may have.
     private static void awaitThatNothingLargeFits(EtcdFixture etcd) {
         var error = "no error";
-        while (error.equals("no error")) {
+        for (int asked = 0; asked < 500 && error.equals("no error"); asked++) {
             error =
                     EtcdFixture.error(() ->
                             etcd.kv()
