@@ -21,6 +21,9 @@ final class WrongClocks implements AutoCloseable {
 
     private static final Duration RECOVERY = Duration.ofSeconds(60);
 
+    /// What a node answers that has not caught up after its start.
+    private static final String STARTING = "57P03";
+
     private final MainstayCluster cluster;
     private final Duration error;
     private final Path folder;
@@ -38,7 +41,7 @@ final class WrongClocks implements AutoCloseable {
         }
     }
 
-    /// Deals the errors anew. All nodes must run: each is asked whether it sees its own.
+    /// Deals the errors anew. Each node that has caught up is asked whether it sees its own.
     void move(Random random) throws SQLException {
         if (error.isZero()) {
             return;
@@ -48,11 +51,21 @@ final class WrongClocks implements AutoCloseable {
         for (int node = 0; node < cluster.size(); node++) {
             var wanted = errors.get(node % errors.size());
             clocks.shift(node, wanted);
-            var seen = Duration.between(Instant.now(), timeOf(node));
-            if (seen.minus(wanted).abs().compareTo(error.dividedBy(2)) > 0) {
-                throw new IllegalStateException(
-                        "the clock of node %d is off by %s, not %s".formatted(node, seen, wanted));
+            try {
+                check(node, wanted);
+            } catch (SQLException e) {
+                if (!STARTING.equals(e.getSQLState())) {
+                    throw e;
+                }
             }
+        }
+    }
+
+    private void check(int node, Duration wanted) throws SQLException {
+        var seen = Duration.between(Instant.now(), timeOf(node));
+        if (seen.minus(wanted).abs().compareTo(error.dividedBy(2)) > 0) {
+            throw new IllegalStateException(
+                    "the clock of node %d is off by %s, not %s".formatted(node, seen, wanted));
         }
     }
 
