@@ -3,6 +3,7 @@ package dev.mainstay.server.kv.json;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -24,6 +25,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
     private static final long IDLE_SECONDS_MAX = 300;
     private static final long REQUEST_SECONDS_MAX = 60;
+    private static final long LINGER_SECONDS_MAX = 10;
 
     private final JsonGateway gateway;
 
@@ -49,7 +51,7 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof BoundedBodies.Begun) {
+        if (event instanceof BoundedBodies.Begun && !isClosing) {
             isComing = true;
             limit(context, REQUEST_SECONDS_MAX);
         } else {
@@ -62,6 +64,10 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (!(message instanceof FullHttpRequest || message instanceof BoundedBodies.Refused)) {
             // The rest of what was refused.
             ReferenceCountUtil.release(message);
+            return;
+        }
+        if (isClosing) {
+            release(message);
             return;
         }
         isComing = false;
@@ -98,7 +104,7 @@ final class HttpConnection extends ChannelDuplexHandler {
             return;
         }
         // What follows on this connection cannot be told apart any more.
-        var reply = new Reply(context, false, false, this::answered);
+        var reply = new Reply(context, false, false, this::refused);
         current = reply;
         reply.text(
                 message instanceof BoundedBodies.Refused(var why)
@@ -126,6 +132,23 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (!waiting.isEmpty()) {
             context.executor().execute(() -> answerNext(context));
         }
+    }
+
+    /// The client may still be sending. If the connection were closed now, the system would reset
+    /// it, and the client would hear that instead of the answer: so what comes is thrown away until
+    /// the client ends.
+    private void refused(ChannelHandlerContext context) {
+        current = null;
+        if (isClosing || !(context.channel() instanceof DuplexChannel channel)) {
+            var _ = context.close();
+            return;
+        }
+        isClosing = true;
+        waiting.forEach(this::release);
+        waiting.clear();
+        channel.config().setAutoRead(true);
+        var _ = channel.shutdownOutput();
+        limit(context, LINGER_SECONDS_MAX);
     }
 
     /// While nothing is being answered, the client has so long for its next step.

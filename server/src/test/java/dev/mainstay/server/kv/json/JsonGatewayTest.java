@@ -244,6 +244,15 @@ class JsonGatewayTest {
                 .startsWith("HTTP/1.1 413 ");
     }
 
+    /// More than the buffers of a socket hold: it reads only when it has sent all.
+    @Test
+    void aClientThatSendsARefusedBodyWhole_hearsWhy() throws IOException {
+        var head = "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 30000000\r\n\r\n";
+
+        assertThat(rig.exchange(head + " ".repeat(30_000_000))).startsWith("HTTP/1.1 413 ");
+        assertThat(rig.bodies().taken()).isZero();
+    }
+
     private static String putOf(int bytes) {
         var value = Base64.getEncoder().encodeToString(new byte[bytes]);
         return "{\"key\":\"YQ==\",\"value\":\"" + value + "\"}";
