@@ -159,7 +159,7 @@ final class SqlFront implements AutoCloseable {
         var port = openPort(config, sessions, doorkeeper, rules, others);
         var vacancy =
                 new Vacancy(gateway::standing, ties.silentMillis, config.raft().electionTimeout());
-        port.openAfter(vacancy::await);
+        port.openAfter(replica::admit, vacancy::await);
         return new SqlFront(
                 formats,
                 promises,

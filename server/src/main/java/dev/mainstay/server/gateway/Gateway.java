@@ -79,6 +79,11 @@ public interface Gateway {
     /// Whether writes are refused on this node because its disk is nearly full.
     boolean isDiskFull();
 
+    /// Whether this node has started and still lacks what the others had then; see [Arrival].
+    default boolean isStarting() {
+        return false;
+    }
+
     /// Whether this member is known to hold something else than the others: then its front doors
     /// serve nobody. Its own commands and the log go on, or it could not be mended.
     default boolean isDeviant() {

@@ -80,6 +80,12 @@ public final class GroupGateway implements Gateway {
     private final LeaseClock clock = new LeaseClock();
     private final Timetable timetable;
     private final LogListener listener;
+    private final Arrival arrival =
+            new Arrival(
+                    this::standing,
+                    this::membership,
+                    () -> stalenessMillis() >= 0,
+                    System::nanoTime);
 
     /// Volatile: set once by [#start], before any front door opens.
     private volatile @Nullable Parts parts;
@@ -342,6 +348,11 @@ public final class GroupGateway implements Gateway {
     @Override
     public boolean isDiskFull() {
         return parts().dependencies.isDiskFull.getAsBoolean();
+    }
+
+    @Override
+    public boolean isStarting() {
+        return !arrival.isOver();
     }
 
     @Override

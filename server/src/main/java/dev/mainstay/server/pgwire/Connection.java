@@ -114,6 +114,7 @@ final class Connection implements Runnable {
                             "connections from other machines must be encrypted")
                     .withHint("Connect with sslmode=require, or verify-full.");
         }
+        port.awaitStart();
         var catalog = sessions.look();
         shown = encryption.shown();
         var guest =

@@ -62,6 +62,7 @@ public final class PgPort implements AutoCloseable {
     /// Volatile: set by the thread that stops the node.
     private volatile boolean isDraining;
 
+    private volatile Runnable start = () -> {};
     private volatile Runnable vacancy = () -> {};
 
     private PgPort(ServerSocket server, Sessions sessions, Elsewhere elsewhere, Door door) {
@@ -194,9 +195,17 @@ public final class PgPort implements AutoCloseable {
         connections.remove(connection);
     }
 
-    /// Whoever connects waits for this before it hears whether this node leads. To be set at once.
-    public void openAfter(Runnable wait) {
-        vacancy = wait;
+    /// What those who connect wait for. To be set at once.
+    ///
+    /// @param start before anything is looked up for them; it may refuse them
+    /// @param vacancy before they hear whether this node leads
+    public void openAfter(Runnable start, Runnable vacancy) {
+        this.start = start;
+        this.vacancy = vacancy;
+    }
+
+    void awaitStart() {
+        start.run();
     }
 
     void awaitLeader() {

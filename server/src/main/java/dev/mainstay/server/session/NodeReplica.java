@@ -44,12 +44,14 @@ public final class NodeReplica implements Replica {
     /// For what comes within the time of a message.
     private static final long GLANCE_NANOS = 50_000;
 
+    /// Half of the shortest time that libpq gives a host.
+    private static final long GUEST_NANOS = 1_000_000_000;
+
     private static final int PARTS_IN_FLIGHT = 4;
 
     private final Gateway gateway;
     private final FormatGate formats;
     private final long timeoutNanos;
-    private final Arrival arrival;
 
     private final CommitTimes times = new CommitTimes();
 
@@ -75,12 +77,6 @@ public final class NodeReplica implements Replica {
         this.gateway = gateway;
         this.formats = formats;
         this.timeoutNanos = timeout.toNanos();
-        arrival =
-                new Arrival(
-                        gateway::standing,
-                        gateway::membership,
-                        () -> gateway.stalenessMillis() >= 0,
-                        System::nanoTime);
     }
 
     /// What queries stay at takes the space of what has changed since.
@@ -195,8 +191,22 @@ public final class NodeReplica implements Replica {
                             SqlState.CANNOT_CONNECT_NOW, "the database system is in recovery mode")
                     .withDetail("This node did not hold what the others hold, and starts anew.");
         }
-        long deadline = deadline();
-        while (!arrival.isOver()) {
+        awaitStart(deadline());
+        return gateway.store().openReadView();
+    }
+
+    /// For whoever connects. Drivers try one host after the other: a node that is starting must not
+    /// keep them from those that serve.
+    public void admit() {
+        if (gateway.isStarting()
+                && !gateway.standing().isLeader()
+                && gateway.membership().voters().size() != 1) {
+            awaitStart(System.nanoTime() + GUEST_NANOS);
+        }
+    }
+
+    private void awaitStart(long deadline) {
+        while (gateway.isStarting()) {
             if (deadline - System.nanoTime() < 0) {
                 throw new SqlException(
                                 SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
@@ -204,7 +214,6 @@ public final class NodeReplica implements Replica {
             }
             LockSupport.parkNanos(RETRY_NANOS);
         }
-        return gateway.store().openReadView();
     }
 
     @Override

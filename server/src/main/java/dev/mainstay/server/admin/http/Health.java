@@ -23,6 +23,7 @@ final class Health {
     private final Gateway gateway;
     private final Standing standing;
     private final boolean isDeviant;
+    private final boolean isStarting;
 
     /// What [#isPrimary] has found; null before.
     private @Nullable Boolean isProven;
@@ -32,6 +33,7 @@ final class Health {
         this.gateway = gateway;
         this.standing = gateway.standing();
         this.isDeviant = gateway.isDeviant();
+        this.isStarting = gateway.isStarting();
     }
 
     /// Whether the path's question is answered with yes (200) or no (503).
@@ -98,7 +100,7 @@ final class Health {
     }
 
     private boolean isStandby() {
-        return isRunning() && !standing.isLeader();
+        return isRunning() && !isStarting && !standing.isLeader();
     }
 
     private boolean isReplica(Query query) {
@@ -159,7 +161,10 @@ final class Health {
     /// Patroni's word for the state of the database.
     String state() {
         return switch (standing.role()) {
-            case LEADER, FOLLOWER, CANDIDATE -> isDeviant ? "creating replica" : "running";
+            case LEADER, FOLLOWER, CANDIDATE -> {
+                var otherwise = isStarting && !standing.isLeader() ? "starting" : "running";
+                yield isDeviant ? "creating replica" : otherwise;
+            }
             case JOINING -> "creating replica";
             case STOPPED -> "stopped";
         };

@@ -87,6 +87,18 @@ class HttpPortTest {
     }
 
     @Test
+    void aFollowerThatIsStarting_getsNoClients_untilItServesThem() throws Exception {
+        gateway.become(Role.FOLLOWER, false, OTHER, 9);
+        gateway.setStarting(true);
+
+        assertNo("/replica", "/read-only", "/quorum", "/readiness");
+        assertYes("/liveness", "/health");
+
+        gateway.setStarting(false);
+        assertYes("/replica", "/read-only", "/quorum", "/readiness");
+    }
+
+    @Test
     void aMemberThatDeviates_getsNoClients_andLives() throws Exception {
         gateway.setDeviant(true);
         for (var role : List.of(Role.FOLLOWER, Role.LEADER)) {

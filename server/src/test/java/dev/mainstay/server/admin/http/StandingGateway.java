@@ -30,6 +30,7 @@ public final class StandingGateway implements Gateway, Members {
     private volatile Standing standing;
     private volatile boolean isCutOff;
     private volatile boolean isDeviant;
+    private volatile boolean isStarting;
     private final Position position = new Position(9, 1, 5, 1_000, 0);
 
     public StandingGateway(List<Member> voters, MemberId self) {
@@ -71,6 +72,15 @@ public final class StandingGateway implements Gateway, Members {
     @Override
     public long stalenessMillis() {
         return 7;
+    }
+
+    public void setStarting(boolean isStarting) {
+        this.isStarting = isStarting;
+    }
+
+    @Override
+    public boolean isStarting() {
+        return isStarting;
     }
 
     @Override

@@ -1,4 +1,4 @@
-package dev.mainstay.server.session;
+package dev.mainstay.server.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

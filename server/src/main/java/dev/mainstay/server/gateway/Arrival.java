@@ -1,4 +1,4 @@
-package dev.mainstay.server.session;
+package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.Membership;
