@@ -172,20 +172,26 @@ public final class SqlKillLoop {
         }
         var random = new Random(options.number("seed"));
         Collections.shuffle(all, random);
+        var comebacks = new Comebacks(cluster, lives);
         for (var kind : all) {
             clocks.move(random);
             Thread.sleep(random.nextInt(500, 2_000));
-            interrupt(cluster, kind);
+            interrupt(cluster, kind, comebacks);
         }
+        for (int node = 0; node < NODES; node++) {
+            comebacks.await(node);
+        }
+        System.out.println(comebacks);
     }
 
-    private void interrupt(MainstayCluster cluster, Interruption kind)
+    private void interrupt(MainstayCluster cluster, Interruption kind, Comebacks comebacks)
             throws IOException, SQLException {
         if (kind != Interruption.KILL) {
             awaitCaughtUp(cluster);
         }
         int leader = cluster.awaitLeader();
         if (kind.endsNode) {
+            comebacks.await(leader);
             lives.change(leader);
         }
         var present = writers.stream().map(SqlWriter::beginPause).toList();
@@ -207,9 +213,7 @@ public final class SqlKillLoop {
                 "%tT node %d; writers waited at most, in ms: %s%n",
                 LocalTime.now(ZoneId.systemDefault()), leader, told);
         if (kind.endsNode) {
-            cluster.restart(leader);
-            cluster.awaitAllReady(RECOVERY);
-            lives.change(leader);
+            comebacks.begin(leader);
         }
     }
 
