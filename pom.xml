@@ -28,6 +28,8 @@
     <!-- A test that hangs shows where, and fails; a module whose tests hang ends. -->
     <test.timeout>5 m</test.timeout>
     <surefire.timeout>1200</surefire.timeout>
+    <!-- More in modules whose tests mostly wait for elections and timeouts. -->
+    <test.forks>1</test.forks>
     <test.jvm.args>-ea -Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading</test.jvm.args>
   </properties>
   <dependencyManagement>
@@ -168,7 +170,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.6</version>
         <configuration>
-          <argLine>${test.jvm.args}</argLine>
+          <argLine>${test.jvm.args} -Dtest.fork=${surefire.forkNumber}</argLine>
+          <forkCount>${test.forks}</forkCount>
           <excludedGroups>${long.tests}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <properties>

@@ -51,6 +51,8 @@ public final class LocalGroup implements AutoCloseable {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(600);
 
     /// A port that was given to a member which has not started is free for the next one that looks.
+    private static final int PORT_SHARES = 8;
+
     private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
 
     /// What a test wants different; the fields have defaults that suit a quick test.
@@ -195,10 +197,12 @@ public final class LocalGroup implements AutoCloseable {
     }
 
     /// Below those that the kernel gives to outgoing connections: one of these may take a port
-    /// while its member is stopped. The other ports of a member lie above it.
+    /// while its member is stopped. So might tests in another process, but each has its own share.
+    /// The other ports of a member lie above it.
     private static int freePort() {
         while (true) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 31_000);
+            int share = Integer.getInteger("test.fork", 0) % PORT_SHARES;
+            int port = 12_000 + PORT_SHARES * ThreadLocalRandom.current().nextInt(2_300) + share;
             if (!GIVEN_PORTS.add(port)) {
                 continue;
             }
