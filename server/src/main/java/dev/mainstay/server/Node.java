@@ -47,6 +47,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,7 @@ public final class Node implements AutoCloseable {
         this.config = config;
         this.identity = identity;
         makeRoom(config);
+        warnOfSignals(config);
         tls = ConfiguredTls.open(config);
         doorkeeper = new Doorkeeper(new Attempts(), tls, OperatorKey.make(config.directory()));
         grpc =
@@ -199,6 +201,15 @@ public final class Node implements AutoCloseable {
         var ballast = new Ballast(directory, config.raft().diskReserveBytes());
         while (ballast.giveUp(Files.getFileStore(directory).getUsableSpace())) {
             LOG.warn("the disk is full: starts in the space of {}/ballast", directory);
+        }
+    }
+
+    /// Scripts that were written for PostgreSQL leave them.
+    private static void warnOfSignals(NodeConfig config) {
+        for (var name : List.of("standby.signal", "recovery.signal")) {
+            if (Files.exists(config.directory().resolve(name))) {
+                LOG.warn("{} is ignored: the members elect their leader", name);
+            }
         }
     }
 

@@ -32,6 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,17 +140,15 @@ final class SqlFront implements AutoCloseable {
         cluster.showRules(() -> SignOnRules.of(rules));
         var engine = new SqlEngine(database, cluster);
         int number = CancelForwarder.number(identity.member());
-        var sessions = new Sessions(database, new CatalogStore(), engine, number, SESSIONS_MAX);
+        var sessions =
+                new Sessions(
+                        database,
+                        new CatalogStore(identity.member().name()),
+                        engine,
+                        number,
+                        SESSIONS_MAX);
         var answers = cluster.answers(replica.replay(), ties.isCopying, sessions::tell);
-        ties.desk.open(
-                new LeaderDesk.Service(
-                        database.locks(),
-                        engine::count,
-                        ties.commitAwaited,
-                        () -> gateway.store().position().revision(),
-                        replica::progress,
-                        answers,
-                        () -> replica.open(Recency.STRICT)));
+        ties.desk.open(service(gateway, ties, replica, database, engine, answers));
         cluster.askBy((member, question) ->
                 member.id().equals(identity.member())
                         ? answers.apply(question)
@@ -171,6 +170,24 @@ final class SqlFront implements AutoCloseable {
                 port,
                 vacancy,
                 rules);
+    }
+
+    private static LeaderDesk.Service service(
+            Gateway gateway,
+            Ties ties,
+            NodeReplica replica,
+            StoreDatabase database,
+            SqlEngine engine,
+            UnaryOperator<byte[]> answers) {
+        return new LeaderDesk.Service(
+                database.locks(),
+                engine::count,
+                ties.commitAwaited,
+                () -> gateway.store().position().revision(),
+                replica::progress,
+                answers,
+                () -> replica.open(Recency.STRICT),
+                database::exported);
     }
 
     private static PgPort openPort(
@@ -225,6 +242,7 @@ final class SqlFront implements AutoCloseable {
         comparison.look();
         promises.look();
         database.replay().look();
+        oversee();
         if (database.isStandby() || !formats.isOpen()) {
             return;
         }
@@ -233,6 +251,14 @@ final class SqlFront implements AutoCloseable {
             tidy();
         } catch (SqlException e) {
             LOG.debug("rows of dropped tables are deleted later", e);
+        }
+    }
+
+    private void oversee() {
+        try {
+            sessions.oversee();
+        } catch (SqlException e) {
+            LOG.debug("sessions are looked after later", e);
         }
     }
 

@@ -316,6 +316,47 @@ class HighAvailabilityTest {
         });
     }
 
+    /// As the jobs of a dump do that are spread over the nodes.
+    @Test
+    void anExportedSnapshot_isOneStateOnEveryNode() throws SQLException {
+        write("create table dumped as select generate_series(1, 20000) n");
+        try (var first = routed(0)) {
+            Queries.rows(first, "begin isolation level repeatable read");
+            var name = Queries.rows(first, "select pg_export_snapshot()").getFirst();
+            write("delete from dumped where n > 1");
+            for (int node : ALL) {
+                try (var job = Queries.connect(cluster.sqlPort(node), "")) {
+                    Queries.rows(job, "begin isolation level repeatable read");
+                    Queries.rows(job, "set transaction snapshot '%s'".formatted(name));
+                    assertThat(Queries.rows(job, "select count(*) from dumped"))
+                            .containsExactly("20000");
+                    Queries.rows(job, "commit");
+                    Queries.rows(job, "begin isolation level repeatable read");
+                    assertThatThrownBy(() ->
+                                    Queries.rows(
+                                            job, "set transaction snapshot '00000001-00000001-1'"))
+                            .hasMessageContaining("invalid snapshot identifier");
+                }
+            }
+        }
+    }
+
+    @Test
+    void aMembersSettings_areItsOwn_andItsStatementsAreShownOnAll() throws SQLException {
+        write("create extension pg_stat_statements");
+        write("select ha.alter_node('n1', 'work_mem', '9MB')");
+
+        eventually(() -> assertThat(rows(1, "show work_mem")).containsExactly("9MB"));
+        assertThat(rows(2, "show work_mem")).containsExactly("4MB");
+        var counted =
+                "select member from ha.stat_statements where query ~ 'from note where' and"
+                        + " max_exec_time > 0";
+        eventually(() -> {
+            rows(1, "select 1 from note where n < 0");
+            assertThat(rows(2, counted)).contains("n1");
+        });
+    }
+
     private static List<String> changes(int node) throws SQLException {
         return rows(
                 node,

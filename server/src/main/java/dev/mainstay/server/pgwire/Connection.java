@@ -62,7 +62,7 @@ final class Connection implements Runnable {
         this.in = new Input(socket.getInputStream(), room, waiting);
         this.out = new Output(socket.getOutputStream(), waiting);
         this.encryption = new Encryption(port.tls(), socket, in, out);
-        this.client = new PgClient(in, out, this::notifyLater, this::end);
+        this.client = new PgClient(in, out, this::notifyLater, this::end, this::ifIdle);
     }
 
     /// For how long it has kept memory for a client that does nothing; 0 if it does not.
@@ -249,6 +249,19 @@ final class Connection implements Runnable {
             LOG.debug("a notification did not reach its client: {}", e.toString());
         } finally {
             writing.unlock();
+        }
+    }
+
+    /// The lock is free only while the client is waited for, and after the end.
+    private void ifIdle(Runnable work) {
+        if (writing.tryLock()) {
+            try {
+                work.run();
+            } catch (SqlException e) {
+                LOG.debug("an idle session is looked after later", e);
+            } finally {
+                writing.unlock();
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import dev.mainstay.sql.type.Formats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ final class PgClient implements Client {
     private final Output out;
     private final Runnable arrival;
     private final Runnable end;
+    private final Executor idle;
 
     private final AtomicBoolean isLost = new AtomicBoolean();
     private Encoding encoding = Encoding.UTF8;
@@ -40,7 +42,9 @@ final class PgClient implements Client {
 
     /// @param arrival called when there are notifications
     /// @param end called when the session shall end
-    PgClient(Input in, Output out, Runnable arrival, Runnable end) {
+    /// @param idle see [#ifIdle]
+    PgClient(Input in, Output out, Runnable arrival, Runnable end, Executor idle) {
+        this.idle = idle;
         this.in = in;
         this.out = out;
         this.arrival = arrival;
@@ -152,6 +156,11 @@ final class PgClient implements Client {
     @Override
     public void notifyLater() {
         arrival.run();
+    }
+
+    @Override
+    public void ifIdle(Runnable work) {
+        idle.execute(work);
     }
 
     @Override

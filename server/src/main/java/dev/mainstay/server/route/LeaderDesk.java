@@ -8,6 +8,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -24,6 +25,7 @@ public final class LeaderDesk {
     /// @param progress how far this member is
     /// @param revision the newest that this node shows
     /// @param sessions answers questions about them
+    /// @param exported finds what a transaction here has exported under a name
     public record Service(
             NodeLocks locks,
             UnaryOperator<byte[]> counting,
@@ -31,7 +33,8 @@ public final class LeaderDesk {
             LongSupplier revision,
             Progress.Local progress,
             UnaryOperator<byte[]> sessions,
-            Supplier<ReadView> states) {}
+            Supplier<ReadView> states,
+            Function<String, @Nullable ReadView> exported) {}
 
     private final long group;
     private final Executor eventLoop;

@@ -48,7 +48,17 @@ public final class LeaderLink implements AutoCloseable {
 
     /// The newest state of `leader`, whose caller closes it; [LostException] if it does not answer.
     public ReadView state(Member leader) {
-        return new RemoteView(to(leader));
+        return RemoteView.newest(to(leader));
+    }
+
+    /// What a transaction of any member has exported, whose caller closes it; null if the member
+    /// has nothing of this name, or does not answer in time.
+    public @Nullable ReadView exported(Member member, String name, long millis) {
+        try {
+            return RemoteView.exported(any(member), name, millis);
+        } catch (Holder.LostException _) {
+            return null;
+        }
     }
 
     /// Has `leader` count a sequence; [LostException] if it does not lead, or did not answer.

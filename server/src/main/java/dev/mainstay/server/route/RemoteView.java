@@ -15,22 +15,63 @@ import dev.mainstay.statemachine.storage.ByteCursor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A state of the node that leads, for SQL on this one: only what SQL reads can be read.
+/// A state of another node, for SQL on this one: only what SQL reads can be read.
 final class RemoteView implements ReadView {
 
     private final LinkStream stream;
     private final long name;
     private final Position position;
 
-    /// [LostException] if the leader does not answer.
-    RemoteView(LinkStream stream) {
+    /// What a reader hears if the other node is gone.
+    private final Supplier<SqlException> loss;
+
+    private RemoteView(LinkStream stream, long name, ByteSource in, Supplier<SqlException> loss) {
         this.stream = stream;
-        name = stream.newNumber();
-        var in = stream.ask(Op.STATE, out -> out.int8(VisitorViews.OPEN).varint(name)).in();
+        this.name = name;
+        this.loss = loss;
         position = new Position(in.int64(), in.int64(), in.int64(), in.int64(), in.int64());
+    }
+
+    /// [LostException] if the leader does not answer.
+    static RemoteView newest(LinkStream stream) {
+        long name = stream.newNumber();
+        var in = stream.ask(Op.STATE, out -> out.int8(VisitorViews.OPEN).varint(name)).in();
+        return new RemoteView(stream, name, in, RemoteView::deposed);
+    }
+
+    /// [LostException] if the other node has none of this name, or does not answer in time.
+    static RemoteView exported(LinkStream stream, String exported, long millis) {
+        long name = stream.newNumber();
+        var asked =
+                stream.begin(
+                        Op.STATE,
+                        out -> out.int8(VisitorViews.IMPORT).varint(name).text(exported),
+                        0);
+        try {
+            var in = LinkStream.await(asked.copy().orTimeout(millis, TimeUnit.MILLISECONDS)).in();
+            return new RemoteView(stream, name, in, RemoteView::gone);
+        } catch (RuntimeException e) {
+            // It may still open it.
+            var _ = asked.thenRun(() -> close(stream, name));
+            throw e;
+        }
+    }
+
+    private static SqlException deposed() {
+        return new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not go on reading because another node leads now")
+                .withHint("The transaction might succeed if retried.");
+    }
+
+    private static SqlException gone() {
+        return new SqlException(SqlState.SNAPSHOT_TOO_OLD, "snapshot too old")
+                .withDetail("The node that has exported it cannot be reached.");
     }
 
     private ByteSource ask(char what, Consumer<ByteSink> content) {
@@ -43,10 +84,7 @@ final class RemoteView implements ReadView {
                             })
                     .in();
         } catch (LostException e) {
-            throw new SqlException(
-                            SqlState.T_R_SERIALIZATION_FAILURE,
-                            "could not go on reading because another node leads now")
-                    .withHint("The transaction might succeed if retried.");
+            throw loss.get();
         }
     }
 
@@ -68,6 +106,10 @@ final class RemoteView implements ReadView {
 
     @Override
     public void close() {
+        close(stream, name);
+    }
+
+    private static void close(LinkStream stream, long name) {
         if (!stream.isBroken()) {
             stream.tell(Op.STATE, out -> out.int8(VisitorViews.CLOSE).varint(name));
         }

@@ -51,7 +51,7 @@ final class Visitor implements StreamObserver<byte[]> {
             Executor eventLoop) {
         this.group = group;
         this.service = service;
-        views = new VisitorViews(service.states());
+        views = new VisitorViews(service.states(), service.exported());
         this.stream = stream;
         this.eventLoop = eventLoop;
         this.answers = new Outgoing(stream, () -> isOver || stream.isCancelled(), eventLoop);

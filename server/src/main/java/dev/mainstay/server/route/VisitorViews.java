@@ -7,7 +7,9 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// States of this node that another one reads: each is kept until that is done, or gone. Any
 /// thread.
@@ -16,6 +18,7 @@ final class VisitorViews {
     /// What [RemoteView] asks for.
     static final char OPEN = 'o';
 
+    static final char IMPORT = 'i';
     static final char GET = 'g';
     static final char WALK = 'w';
     static final char CLOSE = 'c';
@@ -24,6 +27,7 @@ final class VisitorViews {
     private static final int PAGE_BYTES = 128 << 10;
 
     private final Supplier<ReadView> states;
+    private final Function<String, @Nullable ReadView> exported;
     private final Map<Long, Held> open = new ConcurrentHashMap<>();
 
     /// Volatile: set when the other node is gone.
@@ -32,7 +36,8 @@ final class VisitorViews {
     /// @param use held while it is read, since it must not be closed then
     private record Held(ReadView view, ReentrantLock use) {}
 
-    VisitorViews(Supplier<ReadView> states) {
+    VisitorViews(Supplier<ReadView> states, Function<String, @Nullable ReadView> exported) {
+        this.exported = exported;
         this.states = states;
     }
 
@@ -40,7 +45,14 @@ final class VisitorViews {
         int what = in.int8();
         long name = in.varint();
         if (what == OPEN) {
-            return open(name);
+            return open(name, states.get());
+        }
+        if (what == IMPORT) {
+            var view = exported.apply(in.text());
+            if (view == null) {
+                throw new LostException();
+            }
+            return open(name, view);
         }
         if (what == CLOSE) {
             close(name);
@@ -61,8 +73,7 @@ final class VisitorViews {
         }
     }
 
-    private byte[] open(long name) {
-        var view = states.get();
+    private byte[] open(long name, ReadView view) {
         var at = view.position();
         open.put(name, new Held(view, new ReentrantLock()));
         if (isOver) {

@@ -47,6 +47,8 @@ public final class NodeReplica implements Replica {
     /// Half of the shortest time that libpq gives a host.
     private static final long GUEST_NANOS = 1_000_000_000;
 
+    private static final long IMPORT_MILLIS = 3_000;
+
     private static final int PARTS_IN_FLIGHT = 4;
 
     private final Gateway gateway;
@@ -111,6 +113,24 @@ public final class NodeReplica implements Replica {
             case SESSION, LOCAL -> {}
         }
         return open();
+    }
+
+    @Override
+    public @Nullable ReadView exportedElsewhere(String name) {
+        var self = gateway.standing().self();
+        for (var member : gateway.membership().members()) {
+            var view = member.id().equals(self) ? null : link.exported(member, name, IMPORT_MILLIS);
+            if (view != null) {
+                try {
+                    awaitPosition(view.position().lsn());
+                    return view;
+                } catch (RuntimeException e) {
+                    view.close();
+                    throw e;
+                }
+            }
+        }
+        return null;
     }
 
     private void awaitStrict() {

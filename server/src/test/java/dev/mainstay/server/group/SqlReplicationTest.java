@@ -92,7 +92,8 @@ class SqlReplicationTest {
                                 () -> member.store().position().revision(),
                                 replica::progress,
                                 answers,
-                                () -> replica.open(Recency.STRICT)));
+                                () -> replica.open(Recency.STRICT),
+                                _ -> null));
         cluster.askBy((other, question) ->
                 other.id().equals(member.id())
                         ? answers.apply(question)

@@ -38,7 +38,7 @@ public final class DevServer {
         var made = new CompletableFuture<Sessions>();
         var engine = new SqlEngine(database, new OneNode(replica, followers, made::join));
         replica.setCounting(engine::count);
-        made.complete(new Sessions(database, new CatalogStore(), engine, 0, limit));
+        made.complete(new Sessions(database, new CatalogStore("n1"), engine, 0, limit));
         return made.join();
     }
 

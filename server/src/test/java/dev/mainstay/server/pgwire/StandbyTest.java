@@ -35,16 +35,7 @@ class StandbyTest {
     }
 
     private Connection connect() throws SQLException {
-        return connect(server);
-    }
-
-    private static Connection connect(PgPort server) throws SQLException {
-        var source = new PGSimpleDataSource();
-        source.setServerNames(new String[] {"127.0.0.1"});
-        source.setPortNumbers(new int[] {server.port()});
-        source.setUser("postgres");
-        source.setDatabaseName("postgres");
-        return source.getConnection();
+        return Clients.connect(server);
     }
 
     @AfterEach
@@ -55,20 +46,7 @@ class StandbyTest {
 
     /// The first value of the answer, or the error with its code.
     private String answer(String sql) throws SQLException {
-        return answer(session, sql);
-    }
-
-    private static String answer(Connection session, String sql) throws SQLException {
-        try (var statement = session.createStatement()) {
-            if (!statement.execute(sql)) {
-                return "";
-            }
-            var rows = statement.getResultSet();
-            return rows.next() ? String.valueOf(rows.getString(1)) : "no row";
-        } catch (PSQLException e) {
-            var message = Objects.requireNonNull(e.getServerErrorMessage());
-            return message.getSQLState() + " " + message.getMessage();
-        }
+        return Clients.answer(session, sql);
     }
 
     @Test
@@ -229,7 +207,7 @@ class StandbyTest {
         answer("CREATE TABLE t (a int)");
         answer("INSERT INTO t VALUES (1), (2)");
         try (var server = DevServer.open(0, new MemoryReplica(replica).standby())) {
-            try (var standby = connect(server)) {
+            try (var standby = Clients.connect(server)) {
                 var statements =
                         List.of(
                                 "CREATE TEMP TABLE u (a int PRIMARY KEY, b text)",
@@ -245,7 +223,8 @@ class StandbyTest {
                 for (var sql : statements) {
                     assertThat(last(standby, sql)).as(sql).isEqualTo("ok");
                 }
-                assertThat(answer(standby, "SELECT b FROM v JOIN t USING (a)")).isEqualTo("y");
+                assertThat(Clients.answer(standby, "SELECT b FROM v JOIN t USING (a)"))
+                        .isEqualTo("y");
                 assertThat(last(standby, "INSERT INTO t SELECT a FROM u")).startsWith("25006 ");
                 assertThat(last(standby, "CREATE TABLE x AS SELECT 1")).startsWith("25006 ");
                 assertThat(last(standby, "DROP TABLE t")).startsWith("25006 ");
@@ -260,35 +239,35 @@ class StandbyTest {
         answer("CREATE TABLE t (a int)");
         var follower = new MemoryReplica(replica).standby();
         try (var server = DevServer.open(0, follower);
-                var standby = connect(server)) {
+                var standby = Clients.connect(server)) {
             var state = "SELECT pg_get_wal_replay_pause_state()";
             assertThat(answer("SELECT pg_wal_replay_pause()"))
                     .isEqualTo("55000 recovery is not in progress");
-            assertThat(answer(standby, "SELECT pg_wal_replay_pause()")).isEmpty();
-            assertThat(answer(standby, state)).isEqualTo("paused");
+            assertThat(Clients.answer(standby, "SELECT pg_wal_replay_pause()")).isEmpty();
+            assertThat(Clients.answer(standby, state)).isEqualTo("paused");
             answer("INSERT INTO t VALUES (1)");
-            assertThat(answer(standby, "SELECT count(*) FROM t")).isEqualTo("0");
+            assertThat(Clients.answer(standby, "SELECT count(*) FROM t")).isEqualTo("0");
             var lag = "SELECT pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()";
-            assertThat(answer(standby, lag)).isEqualTo("t");
-            assertThat(answer(standby, "CREATE TEMP TABLE u (a int)"))
+            assertThat(Clients.answer(standby, lag)).isEqualTo("t");
+            assertThat(Clients.answer(standby, "CREATE TEMP TABLE u (a int)"))
                     .isEqualTo("55000 recovery is paused");
 
-            assertThat(answer(standby, "SELECT pg_wal_replay_resume()")).isEmpty();
-            assertThat(answer(standby, state)).isEqualTo("not paused");
-            assertThat(answer(standby, "SELECT count(*) FROM t")).isEqualTo("1");
+            assertThat(Clients.answer(standby, "SELECT pg_wal_replay_resume()")).isEmpty();
+            assertThat(Clients.answer(standby, state)).isEqualTo("not paused");
+            assertThat(Clients.answer(standby, "SELECT count(*) FROM t")).isEqualTo("1");
 
-            answer(standby, "SELECT pg_wal_replay_pause()");
+            Clients.answer(standby, "SELECT pg_wal_replay_pause()");
             answer("INSERT INTO t VALUES (2)");
             replica.setStandby(true);
             follower.setStandby(false);
-            assertThat(answer(standby, "SELECT count(*) FROM t")).isEqualTo("2");
+            assertThat(Clients.answer(standby, "SELECT count(*) FROM t")).isEqualTo("2");
         }
     }
 
     @Test
     void whatIsNotifiedOnTheLeader_isHeardOnAStandby_inTheOrderOfCommits() throws Exception {
         try (var standby = DevServer.open(0, new MemoryReplica(replica).standby());
-                var listener = connect(standby)) {
+                var listener = Clients.connect(standby)) {
             last(listener, "LISTEN a", "LISTEN b");
             answer("NOTIFY b, 'first'");
             answer("BEGIN");
@@ -337,10 +316,10 @@ class StandbyTest {
         assertThat(answer("SELECT nextval('s')")).isEqualTo("1");
         var other = new MemoryReplica(replica);
         try (var node = DevServer.open(0, other);
-                var there = connect(node)) {
+                var there = Clients.connect(node)) {
             replica.setStandby(true);
             other.setStandby(false);
-            answer(there, "SELECT setval('s', 100)");
+            Clients.answer(there, "SELECT setval('s', 100)");
             other.setStandby(true);
             replica.setStandby(false);
         }
@@ -368,7 +347,7 @@ class StandbyTest {
         answer("CREATE TABLE u AS TABLE t");
         answer("CREATE INDEX ON u (a)");
         try (var node = DevServer.open(0, new MemoryReplica(replica).standby());
-                var there = connect(node);
+                var there = Clients.connect(node);
                 var query = there.createStatement()) {
             there.setAutoCommit(false);
             query.setFetchSize(10);
@@ -387,8 +366,10 @@ class StandbyTest {
             }
             assertThat(count).isEqualTo(500);
             there.rollback();
-            assertThat(answer(there, "SELECT count(*) FROM u")).isEqualTo("0");
-            assertThat(answer(there, "SELECT confl_snapshot FROM pg_stat_database_conflicts"))
+            assertThat(Clients.answer(there, "SELECT count(*) FROM u")).isEqualTo("0");
+            assertThat(
+                            Clients.answer(
+                                    there, "SELECT confl_snapshot FROM pg_stat_database_conflicts"))
                     .isEqualTo("0");
         }
     }
@@ -399,24 +380,25 @@ class StandbyTest {
         answer("CREATE TABLE t (a serial PRIMARY KEY, b int)");
         answer("INSERT INTO t (b) VALUES (1)");
         try (var node = DevServer.open(0, new MemoryReplica(replica).standby());
-                var there = connect(node)) {
-            assertThat(answer(there, "SHOW in_hot_standby")).isEqualTo("on");
-            assertThat(answer(there, "SET ha.route = leader")).isEmpty();
-            assertThat(answer(there, "SHOW in_hot_standby")).isEqualTo("off");
-            assertThat(answer(there, "SHOW transaction_read_only")).isEqualTo("off");
-            assertThat(answer(there, "SELECT pg_is_in_recovery()")).isEqualTo("f");
+                var there = Clients.connect(node)) {
+            assertThat(Clients.answer(there, "SHOW in_hot_standby")).isEqualTo("on");
+            assertThat(Clients.answer(there, "SET ha.route = leader")).isEmpty();
+            assertThat(Clients.answer(there, "SHOW in_hot_standby")).isEqualTo("off");
+            assertThat(Clients.answer(there, "SHOW transaction_read_only")).isEqualTo("off");
+            assertThat(Clients.answer(there, "SELECT pg_is_in_recovery()")).isEqualTo("f");
 
-            answer(there, "BEGIN");
-            assertThat(answer(there, "INSERT INTO t (b) VALUES (2) RETURNING a")).isEqualTo("2");
-            assertThat(answer(there, "UPDATE t SET b = b + 1")).isEmpty();
+            Clients.answer(there, "BEGIN");
+            assertThat(Clients.answer(there, "INSERT INTO t (b) VALUES (2) RETURNING a"))
+                    .isEqualTo("2");
+            assertThat(Clients.answer(there, "UPDATE t SET b = b + 1")).isEmpty();
             assertThat(answer("SELECT b FROM t WHERE a = 1 FOR UPDATE NOWAIT"))
                     .startsWith("55P03 ");
-            answer(there, "COMMIT");
+            Clients.answer(there, "COMMIT");
 
             assertThat(answer("SELECT sum(b) FROM t")).isEqualTo("5");
             assertThat(answer("INSERT INTO t (b) VALUES (3) RETURNING a")).isEqualTo("3");
-            assertThat(answer(there, "SELECT last_value FROM t_a_seq")).isEqualTo("3");
-            assertThat(answer(there, "ALTER TABLE t ADD c text DEFAULT 'x'")).isEmpty();
+            assertThat(Clients.answer(there, "SELECT last_value FROM t_a_seq")).isEqualTo("3");
+            assertThat(Clients.answer(there, "ALTER TABLE t ADD c text DEFAULT 'x'")).isEmpty();
             assertThat(answer("SELECT c FROM t")).isEqualTo("x");
         }
     }
@@ -463,7 +445,7 @@ class StandbyTest {
 
         var last = "1";
         while (last.equals("1")) {
-            last = answer(idle, "SELECT 1");
+            last = Clients.answer(idle, "SELECT 1");
         }
         assertThat(last).startsWith("57P01 ");
         assertThat(answer("INSERT INTO t VALUES (2)")).isEmpty();
@@ -477,12 +459,12 @@ class StandbyTest {
     void whoCannotHaveAnAdvisoryLockBack_afterAChangeOfLeader_isSentAway() throws Exception {
         var second = new MemoryReplica(replica).standby();
         try (var node = DevServer.open(0, second);
-                var there = connect(node)) {
+                var there = Clients.connect(node)) {
             answer("SELECT pg_advisory_lock(1)");
-            assertThat(answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("f");
+            assertThat(Clients.answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("f");
             second.setStandby(false);
             replica.setStandby(true);
-            assertThat(answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("t");
+            assertThat(Clients.answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("t");
 
             server.renewLocks();
 
@@ -546,8 +528,8 @@ class StandbyTest {
         assertThat(answer("ALTER SYSTEM SET recovery_min_apply_delay = '1h'")).startsWith("0A000 ");
         assertThat(answer("ALTER ROLE postgres SET recovery_min_apply_delay = '1h'"))
                 .startsWith("55P02 ");
-        assertThat(answer("SET ha.max_snapshot_age = 1")).startsWith("42602 ");
-        assertThat(answer("ALTER ROLE postgres SET ha.max_snapshot_age = 1")).startsWith("42602 ");
+        assertThat(answer("SET ha.no_such_thing = 1")).startsWith("42602 ");
+        assertThat(answer("ALTER ROLE postgres SET ha.no_such_thing = 1")).startsWith("42602 ");
         assertThat(answer("ALTER SYSTEM SET ha.allow_voter_pause = off")).isEmpty();
 
         replica.setStandby(true);
@@ -581,19 +563,20 @@ class StandbyTest {
         var source = new PGSimpleDataSource();
         source.setUrl("jdbc:postgresql://127.0.0.1:%d/postgres?user=app".formatted(server.port()));
         try (var app = source.getConnection()) {
-            assertThat(answer(app, "SET ROLE postgres"))
+            assertThat(Clients.answer(app, "SET ROLE postgres"))
                     .isEqualTo("42501 permission denied to set role \"postgres\"");
-            assertThat(answer(app, "SELECT set_config('role', 'postgres', false)"))
+            assertThat(Clients.answer(app, "SELECT set_config('role', 'postgres', false)"))
                     .startsWith("42501 ");
-            assertThat(answer(app, "SET SESSION AUTHORIZATION postgres")).startsWith("42501 ");
-            assertThat(answer(app, "SET ROLE far")).isEmpty();
-            assertThat(answer(app, "SELECT who() || ' ' || current_user"))
+            assertThat(Clients.answer(app, "SET SESSION AUTHORIZATION postgres"))
+                    .startsWith("42501 ");
+            assertThat(Clients.answer(app, "SET ROLE far")).isEmpty();
+            assertThat(Clients.answer(app, "SELECT who() || ' ' || current_user"))
                     .isEqualTo("postgres far");
-            assertThat(answer(app, "DISCARD ALL")).isEmpty();
+            assertThat(Clients.answer(app, "DISCARD ALL")).isEmpty();
         }
         answer("ALTER ROLE app SET role = postgres");
         try (var app = source.getConnection()) {
-            assertThat(answer(app, "SELECT current_user")).isEqualTo("app");
+            assertThat(Clients.answer(app, "SELECT current_user")).isEqualTo("app");
         }
         source.setOptions("-c role=postgres");
         assertThatThrownBy(source::getConnection).hasMessageContaining("permission denied");
@@ -604,7 +587,7 @@ class StandbyTest {
         answer("ALTER DATABASE postgres SET ha.on_demote = terminate");
         try (var ended = new RawClient(server.port(), "postgres");
                 var routed = connect()) {
-            answer(routed, "SET ha.route = leader");
+            Clients.answer(routed, "SET ha.route = leader");
             replica.setStandby(true);
             try (var late = connect()) {
                 server.announceRole();
@@ -613,7 +596,7 @@ class StandbyTest {
                 assertThat(last.startsWith("in_hot_standby") ? ended.next() : last)
                         .contains("57P01");
                 for (var kept : List.of(session, routed, late)) {
-                    assertThat(answer(kept, "SHOW hot_standby")).isEqualTo("on");
+                    assertThat(Clients.answer(kept, "SHOW hot_standby")).isEqualTo("on");
                 }
             }
         }
@@ -624,8 +607,9 @@ class StandbyTest {
         var sessions = DevServer.sessions(5);
         assertThat(sessions.drainTimeout()).hasSeconds(8);
         try (var port = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
-                var other = connect(port)) {
-            assertThat(answer(other, "ALTER SYSTEM SET ha.drain_timeout = '30s'")).isEmpty();
+                var other = Clients.connect(port)) {
+            assertThat(Clients.answer(other, "ALTER SYSTEM SET ha.drain_timeout = '30s'"))
+                    .isEmpty();
 
             assertThat(sessions.drainTimeout()).hasSeconds(30);
         }
@@ -634,13 +618,21 @@ class StandbyTest {
     @Test
     void membersTell_howFarTheyAre() throws Exception {
         try (var two = DevServer.open(0, new MemoryReplica(), "n2");
-                var other = connect(two)) {
-            assertThat(answer(other, "SELECT flush_lsn - replay_lsn FROM pg_stat_replication"))
+                var other = Clients.connect(two)) {
+            assertThat(
+                            Clients.answer(
+                                    other,
+                                    "SELECT flush_lsn - replay_lsn FROM pg_stat_replication"))
                     .isEqualTo("1");
-            assertThat(answer(other, "SELECT max(staleness_ms) FROM ha.members")).isEqualTo("7");
-            assertThat(answer(other, "SELECT u::text FROM ha.upgrade_status u WHERE name = 'n2'"))
+            assertThat(Clients.answer(other, "SELECT max(staleness_ms) FROM ha.members"))
+                    .isEqualTo("7");
+            assertThat(
+                            Clients.answer(
+                                    other,
+                                    "SELECT u::text FROM ha.upgrade_status u WHERE name = 'n2'"))
                     .isEqualTo("(n2,test,3,2)");
-            assertThat(answer(other, "SELECT max(revision) FROM ha.apply_stats")).isEqualTo("2");
+            assertThat(Clients.answer(other, "SELECT max(revision) FROM ha.apply_stats"))
+                    .isEqualTo("2");
         }
     }
 
@@ -653,25 +645,30 @@ class StandbyTest {
                 "jdbc:postgresql://127.0.0.1:%d/postgres?user=victim".formatted(server.port()));
         try (var victim = source.getConnection();
                 var other = connect()) {
-            var pid = answer(victim, "SELECT pg_backend_pid()");
-            answer(other, "SET ROLE r");
-            assertThat(answer(other, "SELECT pg_terminate_backend(" + pid + ")"))
+            var pid = Clients.answer(victim, "SELECT pg_backend_pid()");
+            Clients.answer(other, "SET ROLE r");
+            assertThat(Clients.answer(other, "SELECT pg_terminate_backend(" + pid + ")"))
                     .startsWith("42501 must be a member");
-            assertThat(answer(other, "SELECT ha.cancel('n1', " + pid + ")")).startsWith("42501 ");
+            assertThat(Clients.answer(other, "SELECT ha.cancel('n1', " + pid + ")"))
+                    .startsWith("42501 ");
             answer("GRANT pg_signal_backend TO r");
             assertThat(
-                            answer(
+                            Clients.answer(
                                     other,
                                     "SELECT pg_cancel_backend("
                                             + answer("SELECT pg_backend_pid()")
                                             + ")"))
                     .isEqualTo("42501 must be a superuser to cancel superuser query");
-            assertThat(answer(other, "SELECT ha.cancel('n1', -1)")).isEqualTo("f");
-            assertThat(answer(victim, "SELECT ha.cancel('n1', pg_backend_pid()), pg_sleep(60)"))
+            assertThat(Clients.answer(other, "SELECT ha.cancel('n1', -1)")).isEqualTo("f");
+            assertThat(
+                            Clients.answer(
+                                    victim,
+                                    "SELECT ha.cancel('n1', pg_backend_pid()), pg_sleep(60)"))
                     .startsWith("57014 ");
 
-            assertThat(answer(other, "SELECT ha.terminate('n1', " + pid + ")")).isEqualTo("t");
-            assertThat(answer(victim, "SELECT 1")).startsWith("57P01 ");
+            assertThat(Clients.answer(other, "SELECT ha.terminate('n1', " + pid + ")"))
+                    .isEqualTo("t");
+            assertThat(Clients.answer(victim, "SELECT 1")).startsWith("57P01 ");
         }
     }
 }

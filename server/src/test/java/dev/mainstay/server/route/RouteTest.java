@@ -59,7 +59,8 @@ class RouteTest {
                         () -> 0,
                         (_, _) -> Progress.NONE,
                         question -> question,
-                        first::open));
+                        first::open,
+                        leader::exported));
         second.setWay(() -> link.place(LEADER, _ -> {}, () -> false));
     }
 

@@ -14,10 +14,23 @@ public final class CatalogStore {
     private record Stored(long revision, Optional<CatalogObject> object) {}
 
     /// What was read for a snapshot: the next one decodes only what has another revision.
-    private record Loaded(long epoch, Map<Key, Stored> stored, Snapshot snapshot) {}
+    private record Loaded(
+            long epoch, Map<Key, Stored> stored, Snapshot snapshot, Map<String, String> system) {}
 
     /// Volatile: replaced by whoever sees a newer one; none is better than another for its epoch.
-    private volatile Loaded newest = new Loaded(0, Map.of(), Snapshot.of(BuiltIn.all(), 0));
+    private volatile Loaded newest =
+            new Loaded(0, Map.of(), Snapshot.of(BuiltIn.all(), 0), Map.of());
+
+    private final String member;
+
+    /// Of a node that nothing is set for alone.
+    public CatalogStore() {
+        this("");
+    }
+
+    public CatalogStore(String member) {
+        this.member = member;
+    }
 
     /// What was committed before the transaction's view.
     Snapshot committed(Transaction transaction) {
@@ -34,12 +47,24 @@ public final class CatalogStore {
         return loaded.snapshot;
     }
 
-    /// What ALTER SYSTEM has set, as far as this node's sessions have seen.
+    /// What ALTER SYSTEM and `ha.alter_node()` have set for this node, as far as its sessions have
+    /// seen.
     public Map<String, String> system() {
-        return newest.snapshot.system();
+        return newest.system;
     }
 
-    private static Loaded load(Transaction transaction, long epoch, Map<Key, Stored> known) {
+    private Map<String, String> own(Map<String, String> system) {
+        var own = new HashMap<>(system);
+        var suffix = RoleSettings.ON_MEMBER + member;
+        system.forEach((name, value) -> {
+            if (name.endsWith(suffix)) {
+                own.put(name.substring(0, name.length() - suffix.length()), value);
+            }
+        });
+        return own;
+    }
+
+    private Loaded load(Transaction transaction, long epoch, Map<Key, Stored> known) {
         var stored = new HashMap<Key, Stored>();
         var objects = new HashMap<>(BuiltIn.all());
         try (var rows =
@@ -60,7 +85,8 @@ public final class CatalogStore {
                 }
             }
         }
-        return new Loaded(epoch, stored, Snapshot.of(objects, epoch));
+        var snapshot = Snapshot.of(objects, epoch);
+        return new Loaded(epoch, stored, snapshot, own(snapshot.system()));
     }
 
     /// Whether an extension is installed, as far as this node has read.

@@ -29,7 +29,9 @@ final class ClusterRelations {
                         new Shown("is_member", Oids.BOOL),
                         new Shown("is_reachable", Oids.BOOL)));
         all.addAll(intake());
-        all.add(statements());
+        var statements = statements();
+        all.add(statements);
+        all.add(ofMembers(13, "stat_statements", statements.name(), List.of(statements)));
         all.add(ofMembers(7, "activity", "pg_stat_activity", catalog));
         all.add(ofMembers(8, "locks", "pg_locks", catalog));
         return all;

@@ -11,6 +11,9 @@ public record RoleSettings(int database, int role, Map<String, String> values)
 
     public static final int SYSTEM = -1;
 
+    /// Among those of [#SYSTEM], `work_mem@n2` holds on that member instead of `work_mem`.
+    public static final char ON_MEMBER = '@';
+
     static final Key SYSTEM_KEY = CatalogKeys.object('s', SYSTEM, 0);
 
     @Override

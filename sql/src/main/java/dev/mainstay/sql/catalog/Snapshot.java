@@ -52,7 +52,7 @@ public final class Snapshot implements CatalogView {
     }
 
     /// What ALTER SYSTEM has set.
-    Map<String, String> system() {
+    public Map<String, String> system() {
         return byKey().get(RoleSettings.SYSTEM_KEY) instanceof RoleSettings settings
                 ? settings.values()
                 : Map.of();

@@ -343,6 +343,11 @@ final class Roles {
     }
 
     void set(int database, int role, VariableSetStmt set) {
+        set(database, role, set, String.valueOf(set.name()));
+    }
+
+    /// @param key under which the value is stored
+    void set(int database, int role, VariableSetStmt set, String key) {
         var values = new LinkedHashMap<String, String>();
         RoleSettings known = null;
         for (var object : ddl.view().objects()) {
@@ -357,16 +362,15 @@ final class Roles {
         }
         switch (set.kind()) {
             case RESET_ALL -> values.keySet().removeIf(this::mayReset);
-            case RESET, DEFAULT -> values.remove(String.valueOf(name));
+            case RESET, DEFAULT -> values.remove(key);
             case VALUE -> {
                 var value = Databases.value(set);
                 Settings.check(String.valueOf(name), value);
-                values.put(String.valueOf(name), value);
+                values.put(key, value);
             }
             case CURRENT ->
                     values.put(
-                            String.valueOf(name),
-                            String.valueOf(ddl.context.env().setting(String.valueOf(name))));
+                            key, String.valueOf(ddl.context.env().setting(String.valueOf(name))));
             case MULTI -> throw SqlException.unsupported("SET TRANSACTION of a role");
         }
         if (!values.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.OldState;
 import org.jspecify.annotations.Nullable;
 
 /// Whether the running statement shall end, and why. Asked for by any thread, obeyed by the
@@ -47,8 +48,11 @@ final class Cancellation {
     /// An error as the client shall see it: the store does not know who cancelled.
     SqlException explain(SqlException error) {
         var why = reason;
-        return why == null || error.state() != SqlState.QUERY_CANCELED
-                ? error
+        if (why == null || error.state() != SqlState.QUERY_CANCELED) {
+            return error;
+        }
+        return why.equals(OldState.MESSAGE)
+                ? OldState.error()
                 : new SqlException(SqlState.QUERY_CANCELED, why, error.fields());
     }
 }

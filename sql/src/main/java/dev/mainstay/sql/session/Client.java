@@ -36,6 +36,10 @@ public interface Client {
     /// There are notifications for an idle session. Called by any thread, must not block.
     void notifyLater();
 
+    /// Does something to the session if that waits for its client, and keeps it waiting meanwhile;
+    /// else nothing is done. Called by any other thread.
+    default void ifIdle(Runnable work) {}
+
     /// A place in what was sent until now, to which [#rewind] may go back.
     long position();
 

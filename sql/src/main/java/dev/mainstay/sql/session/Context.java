@@ -78,7 +78,7 @@ final class Context {
         this.inbox = new Inbox(client::notifyLater);
         Present present = this::transaction;
         env.offer(List.of(state, node, locks, listening, new SessionViews(this), present));
-        env.offer(List.of(new SessionSignals(this)));
+        env.offer(List.of(new SessionSignals(this), new AlterNode(this)));
         env.offer(node.engine().services(env));
     }
 
@@ -184,6 +184,13 @@ final class Context {
             transaction().resume(portal.snapshot);
             portal.statement = ++statement;
         }
+    }
+
+    /// Gives up the states that the transaction reads, while the client is waited for.
+    void expire() {
+        statement++;
+        portals.expire();
+        node.database().expire(transaction());
     }
 
     /// Other statements may come before the portal goes on.

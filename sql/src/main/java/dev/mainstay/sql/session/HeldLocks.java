@@ -35,7 +35,6 @@ final class HeldLocks implements AdvisoryLocks {
     private static final class Held {
 
         /// Null while the store's transaction holds it. Volatile: others look whether it is lost.
-        /// Volatile: others look at it.
         private volatile @Nullable Transaction keeper;
 
         private int exclusive;
@@ -79,8 +78,7 @@ final class HeldLocks implements AdvisoryLocks {
             keep(number, known, context.transaction());
         }
         var strength = isShared ? Strength.SHARE : Strength.UPDATE;
-        var keeper =
-                known == null && !isOfTransaction ? begin() : known == null ? null : known.keeper;
+        var keeper = known == null ? firstKeeper(isOfTransaction) : known.keeper;
         if (!take(keeper, known == null, number, strength, waits ? Wait.BLOCK : Wait.NEVER)) {
             return false;
         }
@@ -95,6 +93,15 @@ final class HeldLocks implements AdvisoryLocks {
             kept.exclusive++;
         }
         return true;
+    }
+
+    /// Null where the transaction itself holds a new lock: its place is in the table of the leader.
+    private @Nullable Transaction firstKeeper(boolean isOfTransaction) {
+        if (context.settings.get("ha.advisory_lock_scope").equals("node")) {
+            long timeout = context.settings.limits().lockTimeoutMillis();
+            return context.node.database().beginOnNode(timeout);
+        }
+        return isOfTransaction ? null : begin();
     }
 
     /// @param keeper null for the transaction itself

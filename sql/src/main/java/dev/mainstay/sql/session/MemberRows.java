@@ -32,6 +32,7 @@ final class MemberRows {
         switch (value) {
             case Integer number -> out.int8('i').int32(number);
             case Long number -> out.int8('l').int64(number);
+            case Double number -> out.int8('d').int64(Double.doubleToLongBits(number));
             case Short number -> out.int8('s').int32(number);
             case Boolean flag -> out.int8('b').int8(flag ? 1 : 0);
             case String text -> out.int8('t').text(text);
@@ -57,6 +58,7 @@ final class MemberRows {
         return switch (kind) {
             case 'i' -> in.int32();
             case 'l' -> in.int64();
+            case 'd' -> Double.longBitsToDouble(in.int64());
             case 's' -> (short) in.int32();
             case 'b' -> in.flag();
             case 't' -> in.text();

@@ -3,6 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.store.RowBuffer;
+import dev.mainstay.sql.txn.OldState;
 import dev.mainstay.sql.txn.Transaction.Snapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ final class Portal {
     private boolean isAtEnd;
     private boolean isHeld;
     private boolean isFailed;
+    private boolean isExpired;
 
     /// Whether its statement is at work: if that ends the transaction, the portal stays.
     boolean isBusy;
@@ -129,10 +131,26 @@ final class Portal {
     }
 
     private @Nullable Object @Nullable [] pull(Running from) {
+        checkNotExpired();
         isFailed = true;
         var row = from.rows().next();
         isFailed = false;
         return row;
+    }
+
+    /// The state that it reads is taken away. What it has read and kept stays.
+    void expire() {
+        snapshot = null;
+        if (running != null && !isHeld && !isExpired) {
+            isExpired = true;
+            running.rows().close();
+        }
+    }
+
+    private void checkNotExpired() {
+        if (isExpired) {
+            throw OldState.error();
+        }
     }
 
     /// 55000 for one that is over, or that an error has stopped.
@@ -190,6 +208,7 @@ final class Portal {
         if (isHeld || running == null) {
             return;
         }
+        checkNotExpired();
         var stored = kept;
         if (stored == null) {
             stored = new RowBuffer(KEPT_BYTES);
@@ -213,7 +232,7 @@ final class Portal {
             kept = null;
         }
         isAtEnd = true;
-        if (running != null && !isHeld) {
+        if (running != null && !isHeld && !isExpired) {
             running.rows().close();
         }
     }

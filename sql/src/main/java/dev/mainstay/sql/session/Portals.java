@@ -81,6 +81,11 @@ final class Portals {
         }
     }
 
+    /// See [Portal#expire].
+    void expire() {
+        byName.values().forEach(Portal::expire);
+    }
+
     /// A savepoint is returned to: those made since then end.
     void rollbackTo(long number) {
         removeIf(portal -> portal.number >= number);

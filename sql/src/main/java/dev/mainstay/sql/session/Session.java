@@ -257,6 +257,16 @@ public final class Session implements AutoCloseable {
         }
     }
 
+    /// See [Oversight].
+    void oversee(CatalogView catalog) {
+        var oversight = new Oversight(context);
+        if (oversight.mustEnd(catalog)) {
+            terminate();
+        } else {
+            oversight.lookAtAge();
+        }
+    }
+
     HeldLocks locks() {
         return context.locks;
     }

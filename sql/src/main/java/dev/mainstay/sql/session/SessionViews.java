@@ -48,7 +48,8 @@ final class SessionViews implements ServerRows {
             case "pg_stat_activity" -> completed(activities(context.node));
             case "ha.activity" -> completed(ofAll("pg_stat_activity"));
             case "ha.locks" -> ofAll("pg_locks");
-            case "ha.pg_stat_statements" -> statements();
+            case "ha.pg_stat_statements" -> visible(context.node.counters().statements.rows());
+            case "ha.stat_statements" -> visible(ofAll("pg_stat_statements"));
             case "pg_stat_ssl" -> encryption();
             case "pg_stat_archiver" -> List.of(Map.of("archived_count", 0L, "failed_count", 0L));
             case "pg_stat_bgwriter" -> List.of(Map.of());
@@ -106,6 +107,7 @@ final class SessionViews implements ServerRows {
         return switch (question) {
             case "pg_stat_activity" -> activities(sessions);
             case "pg_locks" -> new LockView(sessions, 0).rows();
+            case "pg_stat_statements" -> sessions.counters().statements.shortRows();
             default -> SessionSignals.obey(sessions, question);
         };
     }
@@ -190,11 +192,13 @@ final class SessionViews implements ServerRows {
     }
 
     /// What others' statements say is for those who may see their sessions.
-    private List<Map<String, @Nullable Object>> statements() {
+    private List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
         var rights = self == null ? null : new Rights(context.view(), self);
-        var rows = context.node.counters().statements.rows();
         for (var row : rows) {
+            if (!row.containsKey("query")) {
+                continue;
+            }
             row.put("dbid", (long) BuiltIn.DATABASE);
             boolean isOwn =
                     rights != null

@@ -166,6 +166,15 @@ public final class Sessions implements Backends, AutoCloseable {
         open.values().forEach(session -> session.followRole(leads));
     }
 
+    /// To be called now and then, by one thread that may block; see [Oversight].
+    public void oversee() {
+        var present = List.copyOf(open.values());
+        if (!present.isEmpty()) {
+            var now = look();
+            present.forEach(session -> session.oversee(now));
+        }
+    }
+
     /// How long open transactions may go on when this node stops.
     public Duration drainTimeout() {
         var name = "ha.drain_timeout";

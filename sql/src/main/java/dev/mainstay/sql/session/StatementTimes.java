@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class StatementTimes {
 
     private static final int KINDS_MAX = 5_000;
+    private static final int TOLD_CHARACTERS_MAX = 500;
     private static final double MILLI = 1e6;
 
     private record Whose(int role, long id) {}
@@ -65,6 +66,20 @@ final class StatementTimes {
 
     synchronized void clear() {
         all.clear();
+    }
+
+    /// With texts that fit into one message together.
+    List<Map<String, @Nullable Object>> shortRows() {
+        var rows = rows();
+        for (var row : rows) {
+            if (row.get("query") instanceof String text
+                    && text.codePointCount(0, text.length()) > TOLD_CHARACTERS_MAX) {
+                row.put(
+                        "query",
+                        text.substring(0, text.offsetByCodePoints(0, TOLD_CHARACTERS_MAX)));
+            }
+        }
+        return rows;
     }
 
     synchronized List<Map<String, @Nullable Object>> rows() {

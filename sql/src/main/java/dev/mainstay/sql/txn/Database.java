@@ -11,6 +11,10 @@ public interface Database {
     /// @param lockTimeoutMillis 0 is none
     Transaction begin(Transaction.Isolation isolation, boolean isReadOnly, long lockTimeoutMillis);
 
+    /// One that only takes locks, in a table of this node: they keep nobody out who is elsewhere,
+    /// and outlive every leader.
+    Transaction beginOnNode(long lockTimeoutMillis);
+
     /// Returns when a majority has it on disk and this node shows it. 40001 on a conflict, 08007 if
     /// the outcome is unknown; either way the transaction is over.
     default void commit(Transaction transaction) {
@@ -51,9 +55,16 @@ public interface Database {
     /// The present statement sees what was committed up to this position of the log, and no more.
     long seenLsn(Transaction transaction);
 
-    /// A transaction that has not begun to read sees from now on what was exported on this node
+    /// A transaction that has not begun to read sees from now on what was exported on any node
     /// under a name, as its isolation level says; false if there is nothing.
     boolean adopt(Transaction transaction, String name);
+
+    /// For how long a transaction has kept the oldest state that it reads. Any thread.
+    long ageNanos(Transaction transaction);
+
+    /// Takes those states away, between two statements and after all its cursors were closed. If
+    /// its isolation level allows no other, whatever reads fails from now on; it can still commit.
+    void expire(Transaction transaction);
 
     /// Of a node that does not lead.
     Replay replay();

@@ -29,6 +29,8 @@ public final class NodeLocks {
     /// Keys of advisory locks begin with it, which sessions may hold for ever.
     public static final byte ADVISORY = 1;
 
+    private static final long EVERY_TERM = -1;
+
     private static final long LOOK_NANOS = 1_000_000;
 
     /// Whoever takes and gives back no lock for so long waits for its client.
@@ -79,6 +81,11 @@ public final class NodeLocks {
     /// A place for a transaction of this node.
     Holder open() {
         return new Place(replica.term());
+    }
+
+    /// A place that is good whoever leads, for locks among the sessions of this node.
+    Holder openLasting() {
+        return new Place(EVERY_TERM);
     }
 
     /// A place for a transaction of another node; [Holder.LostException] if this one does not lead.
@@ -133,7 +140,7 @@ public final class NodeLocks {
         }
 
         private boolean isHeldBack() {
-            return isHeldBack && !LockTable.holdsAny(owner);
+            return isHeldBack && term != EVERY_TERM && !LockTable.holdsAny(owner);
         }
 
         @Override
@@ -192,7 +199,7 @@ public final class NodeLocks {
 
         @Override
         public boolean isLost() {
-            return replica.term() != term;
+            return term != EVERY_TERM && replica.term() != term;
         }
     }
 

@@ -25,6 +25,12 @@ public interface Replica {
     /// The newest state that this node has.
     ReadView open();
 
+    /// A state that a transaction of another node has exported, read there; null if none that
+    /// answers has one of this name. This node shows at least the same afterwards.
+    default @Nullable ReadView exportedElsewhere(String name) {
+        return null;
+    }
+
     /// What was committed, in the order of the log.
     Feed feed();
 

@@ -60,6 +60,17 @@ public final class StoreDatabase implements Database {
                 LockTable.nanos(lockTimeoutMillis));
     }
 
+    @Override
+    public Transaction beginOnNode(long lockTimeoutMillis) {
+        return new StoreTransaction(
+                replica,
+                numbers::begin,
+                locks::openLasting,
+                Transaction.Isolation.READ_COMMITTED,
+                true,
+                LockTable.nanos(lockTimeoutMillis));
+    }
+
     private Holder place() {
         return replica.term() == 0 ? replica.placeElsewhere() : locks.open();
     }
@@ -215,11 +226,31 @@ public final class StoreDatabase implements Database {
 
     @Override
     public boolean adopt(Transaction transaction, String name) {
-        var view = exported.find(name);
+        var view = exported(name);
+        if (view == null && ExportedViews.isName(name)) {
+            view = replica.exportedElsewhere(name);
+        }
         if (view != null) {
             ((StoreTransaction) transaction).adopt(view);
         }
         return view != null;
+    }
+
+    /// What an open transaction of this node has exported; the caller closes it. Null if there is
+    /// none.
+    public @Nullable ReadView exported(String name) {
+        return exported.find(name);
+    }
+
+    @Override
+    public long ageNanos(Transaction transaction) {
+        return ((StoreTransaction) transaction).views.ageNanos();
+    }
+
+    @Override
+    public void expire(Transaction transaction) {
+        boolean goesOn = transaction.isolation() == Transaction.Isolation.READ_COMMITTED;
+        ((StoreTransaction) transaction).views.expire(goesOn ? replica.open() : null);
     }
 
     @Override

@@ -22,11 +22,41 @@ final class Views {
     /// Whether others than the present statement need its view.
     private boolean isKept;
 
+    /// Statements that wait for code within them.
+    private int entered;
+
+    private boolean isExpired;
+
+    /// When the oldest view was opened, by [System#nanoTime]; 0 without any. Volatile: others look.
+    private volatile long sinceNanos;
+
     boolean hasBegun() {
-        return seen != null;
+        return seen != null || isExpired;
+    }
+
+    /// Any thread.
+    long ageNanos() {
+        long since = sinceNanos;
+        return since == 0 ? 0 : System.nanoTime() - since;
+    }
+
+    /// Closes all. Whoever kept one must not come back to it.
+    ///
+    /// @param next for what the transaction still does; null if it can read no other state
+    void expire(@Nullable ReadView next) {
+        int command = seen == null ? 0 : seen.command;
+        close();
+        isKept = false;
+        isExpired = next == null;
+        if (next != null) {
+            begin(next, command);
+        }
     }
 
     Seen seen() {
+        if (isExpired) {
+            throw OldState.error();
+        }
         if (seen == null) {
             throw new IllegalStateException("no statement has begun");
         }
@@ -40,6 +70,9 @@ final class Views {
 
     void begin(ReadView view, int command) {
         closePresent();
+        if (kept.isEmpty() && entered == 0) {
+            sinceNanos = System.nanoTime();
+        }
         seen = new Seen(view, command);
         isKept = false;
     }
@@ -79,6 +112,7 @@ final class Views {
 
     Snapshot enter() {
         var outer = new Waiting(seen(), isKept);
+        entered++;
         isKept = true;
         return outer;
     }
@@ -86,6 +120,7 @@ final class Views {
     @SuppressWarnings("ReferenceEquality") // a view is what it is
     void leave(Snapshot outer) {
         var waiting = (Waiting) outer;
+        entered--;
         if (seen != null && seen.view != waiting.seen.view) {
             closePresent();
         }
@@ -97,6 +132,7 @@ final class Views {
         closePresent();
         kept.forEach(one -> one.view.close());
         kept.clear();
+        sinceNanos = 0;
         seen = null;
     }
 }

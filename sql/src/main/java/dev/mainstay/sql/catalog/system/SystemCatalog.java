@@ -92,6 +92,7 @@ public final class SystemCatalog implements SystemTables {
         tables.put("ha.activity", served("ha.activity"));
         tables.put("ha.locks", served("ha.locks"));
         tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));
+        tables.put("ha.stat_statements", served("ha.stat_statements"));
         seeds(tables);
         return tables;
     }

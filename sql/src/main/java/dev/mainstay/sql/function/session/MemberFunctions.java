@@ -26,6 +26,7 @@ public final class MemberFunctions {
                 .one("ha_promote_member", MemberFunctions::promote)
                 .one("ha_remove_member", MemberFunctions::remove)
                 .two("ha_replace_member", MemberFunctions::replace)
+                .many("ha_alter_node", MemberFunctions::alter)
                 .one("ha_can_fail", (call, name) -> canFail(call, String.valueOf(name)))
                 .rows("ha_verify_replicas", (call, _) -> verify(call));
     }
@@ -97,6 +98,17 @@ public final class MemberFunctions {
                     SqlState.NULL_VALUE_NOT_ALLOWED, "the name of a member must not be null");
         }
         return start(cluster(call).replace(name.toString(), (String) address));
+    }
+
+    private static Object alter(Call call, @Nullable Object[] arguments) {
+        checkMayChange(call, "alter_node");
+        if (!(arguments[0] instanceof String name && arguments[1] instanceof String setting)) {
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED,
+                    "the names of a member and of a setting must not be null");
+        }
+        call.env().service(MemberSettings.class).set(name, setting, (String) arguments[2]);
+        return "";
     }
 
     /// Whether a majority is left without it, of those that answer now.

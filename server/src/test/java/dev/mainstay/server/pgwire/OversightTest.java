@@ -1,0 +1,144 @@
+package dev.mainstay.server.pgwire;
+
+import static dev.mainstay.server.pgwire.Clients.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.consensus.Await;
+import dev.mainstay.sql.session.Sessions;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// What a node takes from its sessions: states that are too old, and the life of those whose role
+/// is gone.
+class OversightTest {
+
+    private static final String TOO_OLD = "72000 snapshot too old";
+
+    private final Sessions sessions = DevServer.sessions(10);
+    private PgPort server;
+    private Connection session;
+    private Connection other;
+
+    @BeforeEach
+    void open() throws IOException, SQLException {
+        server = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
+        session = Clients.connect(server);
+        other = Clients.connect(server);
+        answer(other, "CREATE TABLE t (a int PRIMARY KEY)");
+        answer(other, "INSERT INTO t SELECT generate_series(1, 100)");
+        assertThat(answer(session, "SET ha.max_snapshot_age = '1ms'")).isEmpty();
+    }
+
+    @AfterEach
+    void close() throws SQLException {
+        session.close();
+        other.close();
+        server.close();
+    }
+
+    /// A client has its answer a moment before its session waits for it.
+    private void growOld() throws InterruptedException {
+        for (int look = 0; look < 20; look++) {
+            Thread.sleep(15);
+            sessions.oversee();
+        }
+    }
+
+    @Test
+    void aTransactionWithOneState_readsNoMore_butCanStillEnd() throws Exception {
+        for (var end : new String[] {"COMMIT", "ROLLBACK"}) {
+            answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+            assertThat(answer(session, "INSERT INTO t SELECT max(a) + 1 FROM t")).isEmpty();
+            growOld();
+            assertThat(answer(session, end)).isEmpty();
+            assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("101");
+        }
+
+        answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        answer(session, "SELECT count(*) FROM t");
+        answer(session, "SAVEPOINT s");
+        growOld();
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo(TOO_OLD);
+        assertThat(answer(session, "ROLLBACK TO s")).isEmpty();
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo(TOO_OLD);
+        assertThat(answer(session, "ROLLBACK")).isEmpty();
+        assertThat(answer(other, "SELECT confl_snapshot FROM pg_stat_database_conflicts"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void readCommitted_goesOn_butForItsCursors() throws Exception {
+        answer(session, "BEGIN");
+        answer(session, "DECLARE kept CURSOR WITH HOLD FOR TABLE t");
+        answer(session, "COMMIT");
+        answer(session, "BEGIN");
+        answer(session, "INSERT INTO t VALUES (0)");
+        answer(session, "DECLARE c CURSOR FOR TABLE t");
+        assertThat(answer(session, "FETCH c")).isEqualTo("0");
+        growOld();
+        answer(other, "DELETE FROM t WHERE a = 1");
+
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("100");
+        assertThat(answer(session, "FETCH kept")).isEqualTo("1");
+        assertThat(answer(session, "FETCH c")).isEqualTo(TOO_OLD);
+    }
+
+    @Test
+    void rowsThatADriverFetchesInPieces_doNotJustEnd() throws Exception {
+        session.setAutoCommit(false);
+        try (var query = session.createStatement()) {
+            query.setFetchSize(1);
+            var rows = query.executeQuery("TABLE t");
+            assertThat(rows.next()).isTrue();
+            growOld();
+
+            assertThatThrownBy(rows::next).hasMessageContaining("snapshot too old");
+        }
+    }
+
+    @Test
+    void aQueryThatRuns_isEnded() throws Exception {
+        var query = new FutureTask<>(() -> answer(session, "SELECT pg_sleep(600) FROM t"));
+        Thread.startVirtualThread(query);
+
+        Await.until(
+                "it ends",
+                () -> {
+                    sessions.oversee();
+                    return query.isDone();
+                });
+        assertThat(query.get()).isEqualTo(TOO_OLD);
+    }
+
+    @Test
+    void withoutALimit_aStateIsKept() throws Exception {
+        answer(session, "SET ha.max_snapshot_age = 0");
+        answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        answer(session, "SELECT count(*) FROM t");
+        answer(other, "DELETE FROM t");
+        growOld();
+
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("100");
+    }
+
+    @Test
+    void sessionsOfADroppedRole_end_ifThatIsWanted() throws Exception {
+        answer(other, "CREATE ROLE gone LOGIN");
+        try (var orphan = Clients.connect(server, "gone")) {
+            assertThat(answer(other, "DROP ROLE gone")).isEmpty();
+            sessions.oversee();
+            assertThat(answer(orphan, "SELECT 1")).isEqualTo("1");
+
+            assertThat(answer(other, "ALTER SYSTEM SET ha.terminate_dropped_roles = on")).isEmpty();
+            sessions.oversee();
+            Await.until("it ends", () -> sessions.all().size() == 2);
+            assertThat(answer(session, "SELECT 1")).isEqualTo("1");
+        }
+    }
+}

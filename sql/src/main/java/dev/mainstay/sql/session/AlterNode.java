@@ -1,0 +1,49 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.ast.Constant;
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.ast.SessionStmt.AlterSystemStmt;
+import dev.mainstay.sql.ast.SessionStmt.VariableSetKind;
+import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.function.session.MemberSettings;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `ha.alter_node()`: an ALTER SYSTEM within the statement that calls it.
+final class AlterNode implements MemberSettings {
+
+    private final Context context;
+
+    AlterNode(Context context) {
+        this.context = context;
+    }
+
+    @Override
+    public void set(String member, String setting, @Nullable String value) {
+        context.block.checkWritable("ha.alter_node()");
+        var name = setting + RoleSettings.ON_MEMBER + member;
+        var kind = value == null ? VariableSetKind.RESET : VariableSetKind.VALUE;
+        List<Expression> values =
+                value == null
+                        ? List.of()
+                        : List.of(new Expression.AConst(new Constant.StringValue(value), -1));
+        var statement =
+                new AlterSystemStmt(new VariableSetStmt(kind, name, values, List.of(), false));
+        var outer = context.enter(false);
+        try {
+            context.beginStatement(true);
+            var _ =
+                    context.engine()
+                            .define(new Source("", new RawStmt(statement, 0, 0)), context.work());
+        } finally {
+            context.env.forgetCatalog();
+            context.leave(outer);
+        }
+        var change = AuditedChange.of(statement);
+        if (change != null) {
+            context.client.note(change);
+        }
+    }
+}
