@@ -55,7 +55,7 @@ final class OldData implements AutoCloseable {
     /// The first of four that follow each other, below those of outgoing connections.
     private static int freePorts() {
         while (true) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 31_000);
+            int port = ThreadLocalRandom.current().nextInt(27_000, 31_000);
             if (isFree(port) && isFree(port + 1) && isFree(port + 2) && isFree(port + 3)) {
                 return port;
             }

@@ -51,7 +51,8 @@ public final class LocalGroup implements AutoCloseable {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(600);
 
     /// A port that was given to a member which has not started is free for the next one that looks.
-    private static final int PORT_SHARES = 8;
+    /// Of the ports from 12,000 to 27,000.
+    private static final int PORT_SHARES = 4;
 
     private static final Set<Integer> GIVEN_PORTS = ConcurrentHashMap.newKeySet();
 
@@ -202,7 +203,7 @@ public final class LocalGroup implements AutoCloseable {
     private static int freePort() {
         while (true) {
             int share = Integer.getInteger("test.fork", 0) % PORT_SHARES;
-            int port = 12_000 + PORT_SHARES * ThreadLocalRandom.current().nextInt(2_300) + share;
+            int port = 12_000 + PORT_SHARES * ThreadLocalRandom.current().nextInt(3_750) + share;
             if (!GIVEN_PORTS.add(port)) {
                 continue;
             }

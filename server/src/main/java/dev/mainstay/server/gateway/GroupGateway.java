@@ -70,7 +70,11 @@ public final class GroupGateway implements Gateway {
             BooleanSupplier isDiskFull) {}
 
     private record Parts(
-            Dependencies dependencies, GroupLeases leases, GroupMembers members, Reads reads) {}
+            Dependencies dependencies,
+            GroupLeases leases,
+            GroupMembers members,
+            Reads reads,
+            Arrival arrival) {}
 
     private final Settings settings;
     private final Threads threads;
@@ -80,12 +84,6 @@ public final class GroupGateway implements Gateway {
     private final LeaseClock clock = new LeaseClock();
     private final Timetable timetable;
     private final LogListener listener;
-    private final Arrival arrival =
-            new Arrival(
-                    this::standing,
-                    this::membership,
-                    () -> stalenessMillis() >= 0,
-                    System::nanoTime);
 
     /// Volatile: set once by [#start], before any front door opens.
     private volatile @Nullable Parts parts;
@@ -143,7 +141,13 @@ public final class GroupGateway implements Gateway {
                         threads.timer,
                         settings.freshness);
         var reads = new Reads(log, dependencies.machine, freshness, threads, timetable::isStopping);
-        parts = new Parts(dependencies, leases, members, reads);
+        var arrival =
+                new Arrival(
+                        this::standing,
+                        this::membership,
+                        () -> stalenessMillis() >= 0,
+                        System::nanoTime);
+        parts = new Parts(dependencies, leases, members, reads, arrival);
         leadership.membersAre(log.membership());
         leadership.leaderIs(log.standing().leader());
         calls.routeBy(new LogOrLeader(log.standing().self(), log, leadership, dependencies.remote));
@@ -352,7 +356,7 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public boolean isStarting() {
-        return !arrival.isOver();
+        return !parts().arrival.isOver();
     }
 
     @Override

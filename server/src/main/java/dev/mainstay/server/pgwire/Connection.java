@@ -259,6 +259,9 @@ final class Connection implements Runnable {
                 work.run();
             } catch (SqlException e) {
                 LOG.debug("an idle session is looked after later", e);
+            } catch (RuntimeException e) {
+                LOG.error("an idle session failed in a way that it should not, and ends", e);
+                close();
             } finally {
                 writing.unlock();
             }

@@ -254,7 +254,7 @@ class ClusterTest {
     /// Below the ports that the system gives to outgoing connections.
     private static int freeBasePort() {
         while (true) {
-            int base = 10_000 + ThreadLocalRandom.current().nextInt(2_000) * 10;
+            int base = 27_000 + ThreadLocalRandom.current().nextInt(400) * 10;
             if (IntStream.range(base, base + 30).allMatch(ClusterTest::isFree)) {
                 return base;
             }

@@ -7,6 +7,8 @@ import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,8 +89,9 @@ class OneMemberTest {
                 var there = Clients.connect(node);
                 var beside = Clients.connect(node)) {
             assertThat(answer(session, "SELECT pg_try_advisory_lock(1)")).isEqualTo("t");
-            assertThat(answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("t");
             answer(there, "BEGIN");
+            assertThat(answer(there, "SELECT pg_try_advisory_xact_lock(1)")).isEqualTo("t");
+            assertThat(answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("t");
             assertThat(answer(there, "SELECT pg_try_advisory_xact_lock(2)")).isEqualTo("t");
 
             replica.setStandby(true);
@@ -98,8 +101,25 @@ class OneMemberTest {
             assertThat(answer(beside, "SELECT pg_try_advisory_lock(2)")).isEqualTo("f");
             assertThat(answer(there, "COMMIT")).isEmpty();
             assertThat(answer(beside, "SELECT pg_try_advisory_lock(2)")).isEqualTo("t");
+            assertThat(answer(beside, "SELECT pg_try_advisory_lock(1)")).isEqualTo("f");
             assertThat(answer(there, "SELECT pg_advisory_unlock(1)")).isEqualTo("t");
             assertThat(answer(beside, "SELECT pg_try_advisory_lock(1)")).isEqualTo("t");
+        }
+    }
+
+    @Test
+    void transactionsOfAStandby_thatWaitForEachOther_areToldSo() throws Exception {
+        answer(session, "ALTER SYSTEM SET ha.advisory_lock_scope = node");
+        try (var node = DevServer.open(0, new MemoryReplica(replica).standby());
+                var first = Clients.connect(node);
+                var second = Clients.connect(node)) {
+            answer(first, "BEGIN; SELECT pg_advisory_xact_lock(1)");
+            answer(second, "BEGIN; SELECT pg_advisory_xact_lock(2)");
+            var one = new FutureTask<>(() -> answer(first, "SELECT pg_advisory_xact_lock(2)"));
+            Thread.startVirtualThread(one);
+
+            assertThat(List.of(answer(second, "SELECT pg_advisory_xact_lock(1)"), one.get()))
+                    .containsExactlyInAnyOrder("", "40P01 deadlock detected");
         }
     }
 }

@@ -62,14 +62,17 @@ class OversightTest {
 
         answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
         answer(session, "SELECT count(*) FROM t");
+        answer(session, "DECLARE c CURSOR FOR TABLE t");
         answer(session, "SAVEPOINT s");
         growOld();
+        assertThat(answer(session, "FETCH c")).isEqualTo(TOO_OLD);
+        assertThat(answer(session, "ROLLBACK TO s")).isEmpty();
         assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo(TOO_OLD);
         assertThat(answer(session, "ROLLBACK TO s")).isEmpty();
         assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo(TOO_OLD);
         assertThat(answer(session, "ROLLBACK")).isEmpty();
         assertThat(answer(other, "SELECT confl_snapshot FROM pg_stat_database_conflicts"))
-                .isEqualTo("2");
+                .isEqualTo("3");
     }
 
     @Test
@@ -87,6 +90,17 @@ class OversightTest {
         assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("100");
         assertThat(answer(session, "FETCH kept")).isEqualTo("1");
         assertThat(answer(session, "FETCH c")).isEqualTo(TOO_OLD);
+    }
+
+    @Test
+    void aCommitThatWouldHaveToRead_failsAndEndsTheTransaction() throws Exception {
+        answer(session, "BEGIN");
+        answer(session, "DELETE FROM t WHERE a = 1");
+        answer(session, "DECLARE kept CURSOR WITH HOLD FOR TABLE t");
+        growOld();
+
+        assertThat(answer(session, "COMMIT")).isEqualTo(TOO_OLD);
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("100");
     }
 
     @Test

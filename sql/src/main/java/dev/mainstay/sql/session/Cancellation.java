@@ -16,6 +16,7 @@ final class Cancellation {
     private final Runnable wake;
 
     private volatile boolean isRunning;
+    private volatile long begunNanos;
     private volatile @Nullable String reason;
 
     Cancellation(Runnable wake) {
@@ -24,7 +25,13 @@ final class Cancellation {
 
     void begin() {
         reason = null;
+        begunNanos = System.nanoTime();
         isRunning = true;
+    }
+
+    /// How long ago the last statement began.
+    long ageNanos() {
+        return System.nanoTime() - begunNanos;
     }
 
     void end() {

@@ -187,15 +187,18 @@ final class Context {
     }
 
     /// Gives up the states that the transaction reads, while the client is waited for.
-    void expire() {
+    ///
+    /// @param untilMicros while a portal that was made later still reads, only the others end
+    void expire(long untilMicros) {
         statement++;
-        portals.expire();
-        node.database().expire(transaction());
+        if (portals.expire(untilMicros)) {
+            node.database().expire(transaction());
+        }
     }
 
     /// Other statements may come before the portal goes on.
     void suspend(Portal portal) {
-        if (!portal.isHeld() && !portal.isAtEnd()) {
+        if (!portal.isHeld() && !portal.isAtEnd() && !portal.isExpired()) {
             portal.snapshot = transaction().snapshot();
             portal.statement = statement;
         }
@@ -241,6 +244,7 @@ final class Context {
             block.commit(hasty);
         } catch (RuntimeException | Error e) {
             portals.rollbackTo(madeBefore);
+            block.rollback();
             listening.rollback();
             throw e;
         } finally {

@@ -32,6 +32,11 @@ final class HeldLocks implements AdvisoryLocks {
     /// The transaction that is waited in, for those who cancel.
     private volatile @Nullable Transaction waiting;
 
+    /// The keeper of all that a standby's transaction has locked on its node alone: one, so that
+    /// deadlocks are found. Such a transaction writes nothing that others see, so it may give them
+    /// back before its commit.
+    private @Nullable Transaction beside;
+
     private static final class Held {
 
         /// Null while the store's transaction holds it. Volatile: others look whether it is lost.
@@ -97,11 +102,18 @@ final class HeldLocks implements AdvisoryLocks {
 
     /// Null where the transaction itself holds a new lock: its place is in the table of the leader.
     private @Nullable Transaction firstKeeper(boolean isOfTransaction) {
-        if (context.settings.get("ha.advisory_lock_scope").equals("node")) {
-            long timeout = context.settings.limits().lockTimeoutMillis();
-            return context.node.database().beginOnNode(timeout);
+        if (!context.block.isLocal()
+                || !context.settings.get("ha.advisory_lock_scope").equals("node")) {
+            return isOfTransaction ? null : begin();
         }
-        return isOfTransaction ? null : begin();
+        if (isOfTransaction && beside == null) {
+            beside = beginOnNode();
+        }
+        return isOfTransaction ? beside : beginOnNode();
+    }
+
+    private Transaction beginOnNode() {
+        return context.node.database().beginOnNode(context.settings.limits().lockTimeoutMillis());
     }
 
     /// @param keeper null for the transaction itself
@@ -122,7 +134,7 @@ final class HeldLocks implements AdvisoryLocks {
             return isTaken;
         } finally {
             waiting = null;
-            if (!isTaken && isNew) {
+            if (!isTaken && isNew && !keeper.equals(beside)) {
                 context.node.database().rollback(keeper);
             }
         }
@@ -139,7 +151,7 @@ final class HeldLocks implements AdvisoryLocks {
 
     /// The transaction is about to end, and to give up all that it holds.
     void endTransaction() {
-        if (held.isEmpty()) {
+        if (held.isEmpty() && beside == null) {
             return;
         }
         use.lock();
@@ -160,7 +172,15 @@ final class HeldLocks implements AdvisoryLocks {
                 release(lock.getKey(), kept);
             } else if (kept.keeper == null && transaction != null) {
                 keep(lock.getKey(), kept, transaction);
+            } else if (beside != null && beside.equals(kept.keeper)) {
+                var keeper = beginOnNode();
+                beside.handOver(key(lock.getKey()), keeper);
+                kept.keeper = keeper;
             }
+        }
+        if (beside != null) {
+            context.node.database().rollback(beside);
+            beside = null;
         }
     }
 
@@ -172,7 +192,7 @@ final class HeldLocks implements AdvisoryLocks {
 
     private void release(LockNumber number, Held kept) {
         held.remove(number);
-        if (kept.keeper != null) {
+        if (kept.keeper != null && !kept.keeper.equals(beside)) {
             context.node.database().rollback(kept.keeper);
         }
     }

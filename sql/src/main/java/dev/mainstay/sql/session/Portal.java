@@ -147,6 +147,15 @@ final class Portal {
         }
     }
 
+    boolean isExpired() {
+        return isExpired;
+    }
+
+    /// Whether it has more to read from the state of its statement.
+    boolean isReading() {
+        return snapshot != null && !isHeld && !isAtEnd;
+    }
+
     private void checkNotExpired() {
         if (isExpired) {
             throw OldState.error();

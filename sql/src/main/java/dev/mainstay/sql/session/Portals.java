@@ -81,9 +81,16 @@ final class Portals {
         }
     }
 
-    /// See [Portal#expire].
-    void expire() {
-        byName.values().forEach(Portal::expire);
+    /// See [Portal#expire]. False if one that was made after `untilMicros` still reads: then those
+    /// are left alone.
+    boolean expire(long untilMicros) {
+        var all = byName.values();
+        boolean isOver =
+                all.stream().noneMatch(one -> one.createdMicros > untilMicros && one.isReading());
+        all.stream()
+                .filter(one -> isOver || one.createdMicros <= untilMicros)
+                .forEach(Portal::expire);
+        return isOver;
     }
 
     /// A savepoint is returned to: those made since then end.

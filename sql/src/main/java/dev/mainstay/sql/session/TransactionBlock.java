@@ -118,6 +118,11 @@ final class TransactionBlock {
         return database.isStandby() && !settings.get("ha.route").equals("leader");
     }
 
+    /// Whether the present transaction began as a standby's.
+    boolean isLocal() {
+        return isLocal;
+    }
+
     /// Begins an implicit transaction if there is none.
     void start(long nowMicros) {
         if (state == State.IDLE) {
