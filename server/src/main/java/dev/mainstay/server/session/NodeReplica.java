@@ -230,7 +230,7 @@ public final class NodeReplica implements Replica {
             if (deadline - System.nanoTime() < 0) {
                 throw new SqlException(
                                 SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
-                        .withDetail("This node does not have yet what the others had.");
+                        .withDetail("This node has not caught up with the others yet.");
             }
             LockSupport.parkNanos(RETRY_NANOS);
         }

@@ -64,6 +64,17 @@ class OneMemberTest {
     }
 
     @Test
+    void sessionsThatAreOpen_obeyANewSetting() throws SQLException {
+        try (var open = Clients.connect(server)) {
+            assertThat(answer(open, "SELECT 1")).isEqualTo("1");
+            answer(session, "ALTER SYSTEM SET statement_timeout = '1s'");
+            assertThat(answer(session, "SELECT pg_reload_conf()")).isEqualTo("t");
+
+            assertThat(answer(open, "SELECT pg_sleep(60)")).startsWith("57014 ");
+        }
+    }
+
+    @Test
     void whatCannotBeAMembersSetting_isRefused() throws SQLException {
         assertThat(alter("'n9', 'work_mem', '1MB'"))
                 .isEqualTo("42704 member \"n9\" does not exist");

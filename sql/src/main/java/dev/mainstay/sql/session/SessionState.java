@@ -272,8 +272,8 @@ final class SessionState implements Backend, Settings.Session {
     }
 
     @Override
-    public @Nullable String ofAll(String name) {
-        return context.node.catalog().system().get(name);
+    public Map<String, String> ofAll() {
+        return context.node.catalog().system();
     }
 
     private static String onOff(boolean isOn) {

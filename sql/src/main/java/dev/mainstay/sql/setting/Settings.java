@@ -33,9 +33,9 @@ public final class Settings {
         @Nullable String computed(String name);
 
         /// What ALTER SYSTEM has set for all sessions that have no other value, as it was written
-        /// there; null if nothing.
-        default @Nullable String ofAll(String name) {
-            return null;
+        /// there.
+        default Map<String, String> ofAll() {
+            return Map.of();
         }
 
         /// Looks at a new value, already checked by type. Answers it as it shall be kept, or null
@@ -59,6 +59,10 @@ public final class Settings {
     private State state = EMPTY;
     private State atBegin = EMPTY;
     private int changes;
+
+    /// See [Session#ofAll]; as of the beginning of the transaction.
+    private Map<String, String> knownOfAll = Map.of();
+
     private int reportedChanges = -1;
     private boolean reportsCommits;
     private @Nullable Formats formats;
@@ -94,7 +98,7 @@ public final class Settings {
         if (setting == null) {
             return null;
         }
-        var ofAll = session.ofAll(key);
+        var ofAll = session.ofAll().get(key);
         return ofAll == null ? setting.initial() : Reading.read(setting, key, ofAll);
     }
 
@@ -187,10 +191,14 @@ public final class Settings {
     private void enter(State next) {
         if (!next.equals(state)) {
             state = next;
-            formats = null;
-            limits = null;
-            changes++;
+            changed();
         }
+    }
+
+    private void changed() {
+        formats = null;
+        limits = null;
+        changes++;
     }
 
     /// Whatever the work sets is undone when it ends.
@@ -270,9 +278,7 @@ public final class Settings {
             defaults.put(
                     SettingList.key(name), Checks.check(setting, name, read, get(setting.name())));
         }
-        formats = null;
-        limits = null;
-        changes++;
+        changed();
     }
 
     private void checkContext(Setting setting, String name) {
@@ -336,6 +342,11 @@ public final class Settings {
     public void begin() {
         atBegin = state;
         marks.clear();
+        var now = session.ofAll();
+        if (!now.equals(knownOfAll)) {
+            changed();
+        }
+        knownOfAll = now;
     }
 
     public void commit() {

@@ -27,6 +27,7 @@ public final class MemberFunctions {
                 .one("ha_remove_member", MemberFunctions::remove)
                 .two("ha_replace_member", MemberFunctions::replace)
                 .many("ha_alter_node", MemberFunctions::alter)
+                .zero("pg_reload_conf", MemberFunctions::reload)
                 .one("ha_can_fail", (call, name) -> canFail(call, String.valueOf(name)))
                 .rows("ha_verify_replicas", (call, _) -> verify(call));
     }
@@ -109,6 +110,12 @@ public final class MemberFunctions {
         }
         call.env().service(MemberSettings.class).set(name, setting, (String) arguments[2]);
         return "";
+    }
+
+    /// Settings are a part of the catalog, which the statement has just read: they hold already.
+    private static Object reload(Call call) {
+        checkMayChange(call, "pg_reload_conf");
+        return true;
     }
 
     /// Whether a majority is left without it, of those that answer now.
