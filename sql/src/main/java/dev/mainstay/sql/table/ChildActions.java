@@ -11,8 +11,11 @@ import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.table.ForeignKeys.Reference;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -233,17 +236,47 @@ final class ChildActions {
             }
             from = index.prefix(new KeySink(), values, values.length).toByteArray();
         }
-        var to = IndexKeys.after(from);
         var transaction = execution.transaction();
         // Whoever adds a child locks its parent. What else others do here does not matter.
         if (!transaction.keepLocks()) {
-            transaction.expectUnchanged(from, to);
+            transaction.expectUnchanged(from, IndexKeys.after(from));
         }
-        var found = new ArrayList<Child>();
-        try (var rows = transaction.scanNewest(from, to)) {
+        // One that is gone when its lock comes may have moved, or others may lie behind it.
+        var gone = new HashSet<Key>();
+        while (true) {
+            var candidates = candidates(layout, index, from, test, gone, atMost);
+            var found = new ArrayList<Child>();
+            for (var candidate : candidates) {
+                transaction.lock(candidate, Strength.UPDATE, Wait.BLOCK);
+                var now = read(layout, candidate);
+                if (now != null && test.test(now.row)) {
+                    transaction.expectRevision(now.key, now.revision);
+                    found.add(now);
+                } else {
+                    gone.add(Key.wrap(candidate));
+                }
+            }
+            if (found.size() == candidates.size()) {
+                return found;
+            }
+        }
+    }
+
+    /// The keys of the rows that are children in one state, the newest.
+    ///
+    /// @param from the beginning of their entries in `index`, or of all rows
+    private List<byte[]> candidates(
+            TableLayout layout,
+            @Nullable IndexKeys index,
+            byte[] from,
+            Predicate<@Nullable Object[]> test,
+            Set<Key> except,
+            int atMost) {
+        var found = new ArrayList<byte[]>();
+        try (var rows = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
             while (found.size() < atMost && rows.next()) {
                 execution.checkCancelled();
-                var rowKey =
+                var key =
                         index == null || index.index().holdsRows()
                                 ? rows.key()
                                 : IndexKeys.rowKey(
@@ -251,37 +284,29 @@ final class ChildActions {
                                         rows.key(),
                                         rows.value(),
                                         rows.valueOffset());
-                var child = read(layout, rowKey);
-                if (child != null && test.test(child.row)) {
-                    found.add(child);
+                boolean refers =
+                        index != null
+                                || test.test(decode(layout, key, rows.value(), rows.valueOffset()));
+                if (refers && !except.contains(Key.wrap(key))) {
+                    found.add(key);
                 }
             }
         }
-        return lockAll(layout, test, found);
+        return found;
     }
 
     private @Nullable Child read(TableLayout layout, byte[] key) {
         var row = execution.transaction().getNewest(key);
-        if (row == null) {
-            return null;
-        }
-        @Nullable Object[] values = new @Nullable Object[layout.codec().columns()];
-        layout.codec().decodeAll(key, row.value(), row.offset(), values);
-        return new Child(key, row.revision(), values);
+        return row == null
+                ? null
+                : new Child(key, row.revision(), decode(layout, key, row.value(), row.offset()));
     }
 
-    private List<Child> lockAll(
-            TableLayout layout, Predicate<@Nullable Object[]> test, List<Child> found) {
-        var locked = new ArrayList<Child>();
-        for (var child : found) {
-            execution.transaction().lock(child.key, Strength.UPDATE, Wait.BLOCK);
-            var now = read(layout, child.key);
-            if (now != null && test.test(now.row)) {
-                execution.transaction().expectRevision(now.key, now.revision);
-                locked.add(now);
-            }
-        }
-        return locked;
+    private static @Nullable Object[] decode(
+            TableLayout layout, byte[] key, byte[] value, int offset) {
+        @Nullable Object[] values = new @Nullable Object[layout.codec().columns()];
+        layout.codec().decodeAll(key, value, offset, values);
+        return values;
     }
 
     private boolean refers(

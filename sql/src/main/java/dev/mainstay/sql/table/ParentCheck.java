@@ -9,6 +9,7 @@ import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
@@ -89,23 +90,30 @@ final class ParentCheck {
         }
     }
 
-    /// The key's lock comes first, so that whoever deletes it is waited for.
+    /// The row's lock comes first, so that whoever deletes it is waited for. By then the key may be
+    /// another row's.
     private boolean exists(TableLayout parent, IndexKeys index, byte[] entry) {
         var transaction = execution.transaction();
-        var row = entry;
-        if (!index.index().holdsRows()) {
+        var row = index.index().holdsRows() ? entry : null;
+        while (true) {
+            if (row != null) {
+                transaction.lock(row, Strength.KEY_SHARE, Wait.BLOCK);
+            }
             var found = transaction.getNewest(entry);
             if (found == null) {
                 return false;
             }
-            row = IndexKeys.rowKey(parent.table().storage(), entry, found.value(), found.offset());
+            var owner =
+                    index.index().holdsRows()
+                            ? entry
+                            : IndexKeys.rowKey(
+                                    parent.table().storage(), entry, found.value(), found.offset());
+            if (Arrays.equals(owner, row)) {
+                transaction.parents().keep(entry, owner, found.revision());
+                return true;
+            }
+            row = owner;
         }
-        transaction.lock(row, Strength.KEY_SHARE, Wait.BLOCK);
-        if (transaction.getNewest(entry) == null) {
-            return false;
-        }
-        transaction.expectPresent(entry);
-        return true;
     }
 
     /// The child's values in the order and with the types of the parent's index; null if no parent

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,8 @@ final class OwnLocks implements LocksInUse {
     private static final byte[] NO_TABLE = {};
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /// Places that are lost so soon after each other are lost for one reason.
     private static final long LOSSES_APART_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -237,6 +240,23 @@ final class OwnLocks implements LocksInUse {
         return holder != null && fence() && !hasLost;
     }
 
+    /// Runs `taking` until all that it takes is in one place that is good. From then on the commit
+    /// is void if that is lost.
+    void fenceAfter(Runnable taking) {
+        isPlaceKnown = false;
+        while (true) {
+            try {
+                var present = place();
+                taking.run();
+                if (isIn(present) && fence()) {
+                    return;
+                }
+            } catch (Holder.LostException _) {
+                lose();
+            }
+        }
+    }
+
     /// From now on the commit is void once another node leads. False if the place was lost.
     private boolean fence() {
         if (!guard(NO_TABLE)) {
@@ -362,6 +382,32 @@ final class OwnLocks implements LocksInUse {
         var present = place();
         holder = null;
         return present;
+    }
+
+    /// Nobody knows what became of the commit. If it relies on its locks they stay, until `decide`
+    /// has found that out; a thread of their own tries that.
+    void releaseAfter(Runnable decide) {
+        var present = holder;
+        if (present == null || !isGuarded) {
+            return;
+        }
+        holder = null;
+        Thread.ofVirtual().name("sql-undecided").start(() -> releaseAfter(decide, present));
+    }
+
+    private static void releaseAfter(Runnable decide, Holder place) {
+        try {
+            while (!place.isLost()) {
+                try {
+                    decide.run();
+                    return;
+                } catch (SqlException _) {
+                    LockSupport.parkNanos(RETRY_NANOS);
+                }
+            }
+        } finally {
+            place.release();
+        }
     }
 
     void release() {

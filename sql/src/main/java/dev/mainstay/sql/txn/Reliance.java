@@ -18,6 +18,7 @@ final class Reliance {
 
     private static final byte DESCRIPTOR = 'r';
 
+    private final FreshRanges fresh;
     private final Map<Key, Expect> keys = new HashMap<>();
     private final List<KeyRange> ranges = new ArrayList<>();
 
@@ -34,6 +35,11 @@ final class Reliance {
 
     /// What [#rollbackTo] needs.
     record State(int changes, int ranges, long rangesAt) {}
+
+    /// @param fresh nobody else changes what lies there
+    Reliance(FreshRanges fresh) {
+        this.fresh = fresh;
+    }
 
     /// What is known to be so before the commit says it.
     static SqlException broken(String change) {
@@ -69,6 +75,9 @@ final class Reliance {
 
     /// The first expectation holds, but for one that only needs the key to exist.
     void on(Expect expect) {
+        if (fresh.contains(expect.key().bytes())) {
+            return;
+        }
         var before = keys.putIfAbsent(expect.key(), expect);
         if (before instanceof Expect.Present) {
             keys.put(expect.key(), expect);

@@ -12,6 +12,7 @@ final class Savepoints {
     private final Moves moves;
     private final Reliance reliance;
     private final OwnLocks locks;
+    private final Parents parents;
     private final List<Mark> marks = new ArrayList<>();
 
     /// Marks before this one can no longer be returned to.
@@ -22,14 +23,17 @@ final class Savepoints {
             DeferredChecks.State deferred,
             int moves,
             Reliance.State relied,
-            int locks) {}
+            int locks,
+            int parents) {}
 
     Savepoints(
             WriteBuffer buffer,
             DeferredChecks deferred,
             Moves moves,
             Reliance reliance,
-            OwnLocks locks) {
+            OwnLocks locks,
+            Parents parents) {
+        this.parents = parents;
         this.buffer = buffer;
         this.deferred = deferred;
         this.moves = moves;
@@ -44,7 +48,8 @@ final class Savepoints {
                         deferred.mark(),
                         moves.mark(),
                         reliance.mark(),
-                        locks.mark()));
+                        locks.mark(),
+                        parents.mark()));
         return marks.size() - 1;
     }
 
@@ -54,6 +59,7 @@ final class Savepoints {
         buffer.rollbackTo(mark.writes);
         deferred.rollbackTo(mark.deferred);
         moves.rollbackTo(mark.moves);
+        parents.rollbackTo(mark.parents);
         if (!isReadRelied) {
             // What nobody relies on any more, others may change.
             reliance.rollbackTo(mark.relied);

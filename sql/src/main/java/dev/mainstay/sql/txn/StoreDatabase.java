@@ -190,6 +190,10 @@ public final class StoreDatabase implements Database {
             numbers.end(
                     mine.knownId(),
                     isUnknown ? TransactionStatus.IN_PROGRESS : TransactionStatus.ABORTED);
+            if (isUnknown) {
+                var id = attempt == null ? new TxnId(0, mine.knownId()) : attempt.id();
+                mine.locks.releaseAfter(() -> replica.annul(id));
+            }
             if (isUnknown && attempt != null) {
                 throw e.withHint(
                         "SELECT ha.outcome('%s') tells."

@@ -31,7 +31,7 @@ final class StoreTransaction implements Transaction {
     private final boolean isReadOnly;
     private final WriteBuffer buffer = new WriteBuffer();
     private final FreshRanges fresh;
-    private final Reliance reliance = new Reliance();
+    private final Reliance reliance;
 
     final TablesInUse tables;
 
@@ -51,6 +51,7 @@ final class StoreTransaction implements Transaction {
     private volatile boolean isCancelled;
 
     private final Moves moves;
+    private final Parents parents;
     private final Savepoints savepoints;
 
     StoreTransaction(
@@ -65,11 +66,13 @@ final class StoreTransaction implements Transaction {
         this.locks = new OwnLocks(places, this::id, lockTimeoutNanos);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
-        tables = new TablesInUse(replica, locks, reliance);
         fresh = new FreshRanges(replica, buffer, locks::announce);
+        reliance = new Reliance(fresh);
+        tables = new TablesInUse(replica, locks, reliance);
         claims = new Claims(replica, locks);
         moves = new Moves(this, replica);
-        savepoints = new Savepoints(buffer, deferred, moves, reliance, locks);
+        parents = new Parents(locks, reliance, fresh);
+        savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, parents);
     }
 
     @Override
@@ -174,7 +177,7 @@ final class StoreTransaction implements Transaction {
         }
         var record = now.view().record(key);
         if (isolation == Isolation.SERIALIZABLE && !isReadOnly) {
-            expect(key, record);
+            reliance.onRecord(key, record);
         }
         return Row.of(record);
     }
@@ -355,7 +358,7 @@ final class StoreTransaction implements Transaction {
                 }
                 throw Reliance.broken("update");
             }
-            expect(descriptor, now);
+            reliance.onRecord(descriptor, now);
         }
         tables.addWritten(relation, revision);
         return true;
@@ -372,6 +375,11 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
+    public Parents parents() {
+        return parents;
+    }
+
+    @Override
     public boolean hasJustWritten(byte[] key) {
         var own = buffer.get(key);
         return own != null ? own.command() >= seen().command() : fresh.hasJustSent(key);
@@ -380,28 +388,28 @@ final class StoreTransaction implements Transaction {
     @Override
     public void expectRevision(byte[] key, long revision) {
         if (revision != 0) {
-            expect(new Expect.AtRevision(Key.wrap(key), revision));
+            reliance.on(new Expect.AtRevision(Key.wrap(key), revision));
         }
     }
 
     @Override
     public void expectSeen(byte[] key) {
         if (buffer.get(key) == null) {
-            expect(key, replica.record(key));
+            reliance.onRecord(key, replica.record(key));
         }
     }
 
     @Override
     public void expectPresent(byte[] key) {
         if (buffer.get(key) == null) {
-            expect(new Expect.Present(Key.wrap(key)));
+            reliance.on(new Expect.Present(Key.wrap(key)));
         }
     }
 
     @Override
     public void expectAbsent(byte[] key) {
         if (buffer.get(key) == null) {
-            expect(new Expect.Absent(Key.wrap(key)));
+            reliance.on(new Expect.Absent(Key.wrap(key)));
         }
     }
 
@@ -431,18 +439,6 @@ final class StoreTransaction implements Transaction {
     @Override
     public void setDeferred(@Nullable Collection<Integer> constraints, boolean isDeferred) {
         deferred.set(constraints, isDeferred);
-    }
-
-    private void expect(byte[] key, byte @Nullable [] record) {
-        if (!fresh.contains(key)) {
-            reliance.onRecord(key, record);
-        }
-    }
-
-    private void expect(Expect expect) {
-        if (!fresh.contains(expect.key().bytes())) {
-            reliance.on(expect);
-        }
     }
 
     @Override
@@ -479,6 +475,7 @@ final class StoreTransaction implements Transaction {
         if (buffer.isEmpty() && !fresh.hasSent()) {
             return null;
         }
+        parents.secure();
         if (buffer.bytes() > COMMAND_BYTES) {
             fresh.sendAhead(FreshRanges.ALL, id());
         }

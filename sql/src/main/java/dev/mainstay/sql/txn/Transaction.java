@@ -162,6 +162,9 @@ public interface Transaction {
     /// Where rows are whose keys have changed.
     Moves moves();
 
+    /// The rows that its foreign keys refer to.
+    Parents parents();
+
     /// Whether the present command wrote or deleted this key, or code within it.
     boolean hasJustWritten(byte[] key);
 

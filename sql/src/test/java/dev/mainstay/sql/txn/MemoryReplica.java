@@ -1,5 +1,7 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
@@ -136,6 +138,7 @@ public final class MemoryReplica implements Replica {
 
     @Override
     public @Nullable TransactionStatus annul(TxnId id) {
+        awaitMajority();
         return TransactionStatus.of(apply(new Command.VoidTxn(id, store.position().revision())));
     }
 
@@ -206,7 +209,8 @@ public final class MemoryReplica implements Replica {
         return TransactionStatus.of(store.verdict(id));
     }
 
-    /// From now on nobody else answers this node, which leads: what is committed waits.
+    /// From now on nobody else answers this node, which leads: what is committed waits. Whoever has
+    /// a timeout does not.
     public void loseMajority() {
         majority = new CountDownLatch(1);
     }
@@ -254,17 +258,29 @@ public final class MemoryReplica implements Replica {
 
     /// As if another node led from now on, or this one again.
     public void setStandby(boolean isStandby) {
-        term = isStandby ? 0 : terms.incrementAndGet();
+        synchronized (store) {
+            term = isStandby ? 0 : terms.incrementAndGet();
+        }
     }
 
     @Override
     public Answer commit(Effects effects) {
+        synchronized (held) {
+            if (majority.getCount() > 0 && effects.timeoutMillis() != 0) {
+                held.add(new Held(effects, _ -> {}));
+                throw new SqlException(SqlState.TRANSACTION_RESOLUTION_UNKNOWN, "no answer");
+            }
+        }
+        awaitMajority();
+        return commitNow(effects);
+    }
+
+    private void awaitMajority() {
         try {
             majority.await();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
-        return commitNow(effects);
     }
 
     private Answer commitNow(Effects effects) {

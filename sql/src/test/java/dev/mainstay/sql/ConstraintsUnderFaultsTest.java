@@ -1,0 +1,233 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Keys hold whatever sessions of two nodes do at the same time, and whenever their locks are lost.
+class ConstraintsUnderFaultsTest {
+
+    private static final String SETUP =
+            """
+            create table parent (id int primary key, code int unique);
+            create table child (id int primary key, parent int references parent);
+            create table follower (id int primary key,
+                parent int references parent on delete cascade on update cascade);
+            create index on follower (parent);
+            create table bearer (id int primary key, code int references parent (code));
+            create table late (id int primary key, place int unique deferrable initially deferred,
+                code int references parent (code) on delete set null deferrable initially deferred);
+            insert into parent values (1, 1), (2, 2);
+            """;
+
+    private static final String BROKEN =
+            """
+            select 'child' from child where parent not in (select id from parent)
+            union all select 'follower' from follower where parent not in (select id from parent)
+            union all select 'bearer' from bearer where code not in (select code from parent)
+            union all select 'late' from late where code is not null
+                and code not in (select code from parent)
+            union all select 'code' from parent group by code + 0 having count(*) > 1
+            union all select 'place' from late group by place + 0 having count(*) > 1
+            """;
+
+    /// Each `?` is a small number.
+    private static final List<String> CHANGES =
+            """
+            insert into parent values (?, ?) on conflict do nothing
+            insert into parent values (?, ?)
+            delete from parent where id = ?
+            delete from parent where code = ?
+            update parent set id = ? where id = ?
+            update parent set code = ? where id = ?
+            insert into child values (?, ?)
+            delete from child where id = ?
+            delete from child where parent = ?
+            update child set id = ? where id = ?
+            update child set parent = ? where id = ?
+            insert into follower values (?, ?)
+            update follower set id = ? where id = ?
+            update follower set parent = ? where id = ?
+            insert into bearer values (?, ?)
+            delete from bearer where code = ?
+            delete from bearer where id = ?
+            update bearer set id = ? where id = ?
+            insert into late values (?, ?, ?)
+            update late set id = ? where id = ?
+            update late set place = ?, code = ? where id = ?
+            delete from late where id = ?
+            """
+                    .lines()
+                    .toList();
+
+    private static final List<String> LEVELS =
+            List.of("read committed", "read committed", "repeatable read", "serializable");
+
+    private static final Pattern NUMBER = Pattern.compile("\\?");
+    private static final int WORKERS = 6;
+    private static final int TRANSACTIONS = Integer.getInteger("transactions", 400);
+
+    private final MemoryReplica first = new MemoryReplica();
+    private final MemoryReplica second = new MemoryReplica(first).standby();
+    private final List<Sessions> nodes = List.of(sessions(first), sessions(second));
+    private final Speaker here = new Speaker(0);
+    private final Speaker there = new Speaker(1);
+
+    private static Sessions sessions(MemoryReplica replica) {
+        var database = replica.newDatabase();
+        return new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 10);
+    }
+
+    @BeforeEach
+    void createTables() {
+        assertThat(here.ask(SETUP)).doesNotContain("!");
+    }
+
+    @AfterEach
+    void close() {
+        here.close();
+        there.close();
+        nodes.forEach(Sessions::close);
+    }
+
+    private synchronized void changeLeader() {
+        var old = first.isStandby() ? second : first;
+        (first.isStandby() ? first : second).setStandby(false);
+        old.setStandby(true);
+    }
+
+    @Test
+    void aChildThatLostItsLock_isCommitted_ifItsParentIsLeftAlone() {
+        here.ask("begin; insert into child values (1, 1); insert into bearer values (1, 1)");
+        changeLeader();
+
+        assertThat(here.ask("commit")).isEqualTo("COMMIT\n");
+        assertThat(there.ask("delete from parent where id = 1")).startsWith("! 23503");
+    }
+
+    @Test
+    void aChildThatLostItsLock_waitsForWhoDeletesItsParent() {
+        here.ask("set lock_timeout = 1");
+        here.ask("begin; insert into child values (1, 1)");
+        changeLeader();
+        assertThat(there.ask("begin; delete from parent where id = 1")).endsWith("DELETE 1\n");
+
+        assertThat(here.ask("commit")).startsWith("! 55P03");
+        assertThat(there.ask("commit")).isEqualTo("COMMIT\n");
+        assertThat(there.ask(BROKEN)).isEqualTo("SELECT 0\n");
+    }
+
+    @Test
+    void aChildThatLostItsLock_isNotCommitted_ifItsParentHasMoved() {
+        here.ask("begin; insert into bearer values (1, 1)");
+        changeLeader();
+        there.ask("update parent set id = 9 where id = 1");
+        assertThat(there.ask("begin; delete from parent where id = 9")).endsWith("DELETE 1\n");
+
+        assertThat(here.ask("commit")).startsWith("! 40001");
+        assertThat(there.ask("commit")).isEqualTo("COMMIT\n");
+    }
+
+    @Test
+    void aChildThatWasTakenBack_needsNoParent() {
+        here.ask("set lock_timeout = 1");
+        here.ask("begin; insert into child values (2, 2); savepoint s");
+        here.ask("insert into child values (1, 1); rollback to s");
+        changeLeader();
+        assertThat(there.ask("begin; delete from parent where id = 1")).endsWith("DELETE 1\n");
+
+        assertThat(here.ask("commit")).isEqualTo("COMMIT\n");
+        assertThat(there.ask("commit")).isEqualTo("COMMIT\n");
+    }
+
+    @Test
+    void aChildWhoseCommitHasNoAnswer_keepsItsParent_untilThatIsDecided() {
+        here.ask("set ha.commit_timeout = 1");
+        first.loseMajority();
+        assertThat(here.ask("insert into child values (1, 1)")).contains("! 08007");
+
+        var meanwhile = there.ask("select from parent where id = 1 for update nowait");
+        first.findMajority(false);
+
+        assertThat(meanwhile).startsWith("! 55P03");
+        assertThat(there.ask("delete from parent where id = 1")).startsWith("! 23503");
+    }
+
+    @Test
+    void noKeyIsEverBroken() throws Exception {
+        var workers = new ArrayList<Callable<Integer>>();
+        for (int i = 0; i < WORKERS; i++) {
+            int number = i;
+            workers.add(() -> work(number));
+        }
+        try (var threads = Executors.newFixedThreadPool(WORKERS)) {
+            for (var committed : threads.invokeAll(workers)) {
+                assertThat(committed.get()).isPositive();
+            }
+        }
+    }
+
+    /// Answers how many transactions it has committed.
+    private int work(int number) {
+        var random = new SplittableRandom(number);
+        int committed = 0;
+        try (var speaker = new Speaker(number % nodes.size())) {
+            for (int i = 0; i < TRANSACTIONS; i++) {
+                speaker.ask("begin isolation level " + LEVELS.get(random.nextInt(LEVELS.size())));
+                for (int steps = 1 + random.nextInt(3); steps > 0; steps--) {
+                    assertThat(speaker.ask(change(random))).doesNotContain("! XX", "! 42", "! 0A");
+                    // Lets others come between.
+                    LockSupport.parkNanos(1);
+                }
+                if (random.nextInt(20) == 0) {
+                    changeLeader();
+                }
+                committed += speaker.ask("commit").equals("COMMIT\n") ? 1 : 0;
+                assertThat(speaker.ask(BROKEN)).isEqualTo("SELECT 0\n");
+            }
+        }
+        return committed;
+    }
+
+    private static String change(RandomGenerator random) {
+        var change = CHANGES.get(random.nextInt(CHANGES.size()));
+        return NUMBER.matcher(change).replaceAll(_ -> String.valueOf(random.nextInt(4)));
+    }
+
+    /// A session that writes on whichever node it is.
+    private final class Speaker implements AutoCloseable {
+
+        private final TextClient client = new TextClient();
+        private final Session session;
+
+        private Speaker(int node) {
+            session = nodes.get(node).open(new Login("postgres", true, "postgres"), client);
+            // The two tables of locks know nothing of each other's waits.
+            ask("set ha.route = leader; set lock_timeout = 100");
+        }
+
+        private String ask(String text) {
+            return client.ask(session, text);
+        }
+
+        @Override
+        public void close() {
+            session.close();
+        }
+    }
+}
