@@ -42,8 +42,19 @@ class ConstraintsUnderFaultsTest {
             union all select 'bearer' from bearer where code not in (select code from parent)
             union all select 'late' from late where code is not null
                 and code not in (select code from parent)
+            union all select 'index' from follower f where (id, parent) not in
+                (select id, parent from follower where parent = f.parent)
             union all select 'code' from parent group by code + 0 having count(*) > 1
             union all select 'place' from late group by place + 0 having count(*) > 1
+            """;
+
+    private static final String EVERY_KEY =
+            """
+            set lock_timeout = 1;
+            delete from child; delete from bearer; delete from late; delete from parent;
+            insert into parent select i, i from generate_series(0, 3) i;
+            insert into child table parent; insert into follower table parent;
+            insert into bearer table parent; insert into late select id, id, id from parent
             """;
 
     /// Each `?` is a small number.
@@ -71,6 +82,14 @@ class ConstraintsUnderFaultsTest {
             update late set id = ? where id = ?
             update late set place = ?, code = ? where id = ?
             delete from late where id = ?
+            insert into parent values (?, ?) on conflict (id) do update set code = excluded.code
+            insert into parent values (?, ?) on conflict (code) do update set id = excluded.id
+            update parent set id = 3 - id, code = 3 - code where id < ?
+            insert into child values (?, ?) on conflict (id) do update set parent = excluded.parent
+            savepoint s; delete from parent where id = ?; rollback to s
+            savepoint s; insert into child values (?, ?); rollback to s
+            savepoint s; set constraints all immediate; delete from late where id = ?; rollback to s
+            select from parent where id = ? for share
             """
                     .lines()
                     .toList();
@@ -80,7 +99,7 @@ class ConstraintsUnderFaultsTest {
 
     private static final Pattern NUMBER = Pattern.compile("\\?");
     private static final int WORKERS = 6;
-    private static final int TRANSACTIONS = Integer.getInteger("transactions", 400);
+    private static final int TRANSACTIONS = Integer.getInteger("transactions", 2_000);
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
@@ -180,6 +199,11 @@ class ConstraintsUnderFaultsTest {
                 assertThat(committed.get()).isPositive();
             }
         }
+
+        for (int i = 0; i < nodes.size(); i++) {
+            changeLeader();
+            assertThat(here.ask(EVERY_KEY)).as("no lock is left").doesNotContain("!");
+        }
     }
 
     /// Answers how many transactions it has committed.
@@ -187,6 +211,8 @@ class ConstraintsUnderFaultsTest {
         var random = new SplittableRandom(number);
         int committed = 0;
         try (var speaker = new Speaker(number % nodes.size())) {
+            // There are many deadlocks.
+            speaker.ask("set lock_timeout = 3");
             for (int i = 0; i < TRANSACTIONS; i++) {
                 speaker.ask("begin isolation level " + LEVELS.get(random.nextInt(LEVELS.size())));
                 for (int steps = 1 + random.nextInt(3); steps > 0; steps--) {
@@ -217,8 +243,7 @@ class ConstraintsUnderFaultsTest {
 
         private Speaker(int node) {
             session = nodes.get(node).open(new Login("postgres", true, "postgres"), client);
-            // The two tables of locks know nothing of each other's waits.
-            ask("set ha.route = leader; set lock_timeout = 100");
+            ask("set ha.route = leader");
         }
 
         private String ask(String text) {

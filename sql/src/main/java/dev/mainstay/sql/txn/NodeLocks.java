@@ -78,9 +78,9 @@ public final class NodeLocks {
         return () -> isHeldBack = false;
     }
 
-    /// A place for a transaction of this node.
-    Holder open() {
-        return new Place(replica.term());
+    /// A place for a transaction of this node, which has led in `term` a moment ago.
+    Holder open(long term) {
+        return new Place(term);
     }
 
     /// A place that is good whoever leads, for locks among the sessions of this node.
@@ -167,7 +167,7 @@ public final class NodeLocks {
 
         @Override
         public void handOver(Key key, Holder heir) {
-            if (heir instanceof Place other) {
+            if (heir instanceof Place other && other.term == term) {
                 table.handOver(owner, other.owner, key);
             }
         }

@@ -128,7 +128,7 @@ final class OwnLocks implements LocksInUse {
     /// Gives back the rows that were first locked since.
     void rollbackTo(int mark) {
         var since = taken.subList(mark, taken.size());
-        if (!since.isEmpty() && !isLost()) {
+        if (!since.isEmpty()) {
             var heir = new OwnLocks(places, ids, timeoutNanos);
             since.forEach(key -> handOver(key, heir));
             heir.release();
@@ -356,10 +356,15 @@ final class OwnLocks implements LocksInUse {
         return next;
     }
 
+    /// Of a place that is lost there is nothing to inherit.
     void handOver(Key key, OwnLocks heir) {
         var present = holder;
-        if (present != null) {
-            present.handOver(key, heir.place());
+        try {
+            if (present != null && !present.isLost()) {
+                present.handOver(key, heir.place());
+            }
+        } catch (Holder.LostException _) {
+            // Another node has just begun to lead.
         }
     }
 
@@ -379,7 +384,7 @@ final class OwnLocks implements LocksInUse {
 
     /// Leaves everything to whoever releases it later.
     Holder leave() {
-        var present = place();
+        var present = holder == null ? place() : holder;
         holder = null;
         return present;
     }

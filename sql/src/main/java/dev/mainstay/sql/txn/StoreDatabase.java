@@ -72,7 +72,8 @@ public final class StoreDatabase implements Database {
     }
 
     private Holder place() {
-        return replica.term() == 0 ? replica.placeElsewhere() : locks.open();
+        long term = replica.term();
+        return term == 0 ? replica.placeElsewhere() : locks.open(term);
     }
 
     /// For the transactions of other nodes, while this one leads.

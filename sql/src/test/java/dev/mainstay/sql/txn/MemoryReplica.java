@@ -97,7 +97,7 @@ public final class MemoryReplica implements Replica {
             return way.get();
         }
         var leader = nodes.stream().filter(node -> node.term != 0).findFirst();
-        return leader.isPresent() ? leader.get().locks().openForeign() : locks().open();
+        return leader.isPresent() ? leader.get().locks().openForeign() : locks().open(0);
     }
 
     private NodeLocks locks() {
