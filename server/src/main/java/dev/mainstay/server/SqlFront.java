@@ -20,6 +20,7 @@ import dev.mainstay.server.session.Vitals;
 import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.change.Slots;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Recency;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -241,13 +243,13 @@ final class SqlFront implements AutoCloseable {
         cluster.look();
         comparison.look();
         promises.look();
-        database.replay().look();
         oversee();
         if (database.isStandby() || !formats.isOpen()) {
             return;
         }
         try {
             chronicle.look(settings());
+            limitSlots();
             tidy();
         } catch (SqlException e) {
             LOG.debug("rows of dropped tables are deleted later", e);
@@ -256,9 +258,23 @@ final class SqlFront implements AutoCloseable {
 
     private void oversee() {
         try {
+            // Before anything that may fail.
+            database.replay().look();
+            long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
+            database.replay().delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
             sessions.oversee();
         } catch (SqlException e) {
             LOG.debug("sessions are looked after later", e);
+        }
+    }
+
+    private void limitSlots() {
+        long bytes = sessions.setting("max_slot_wal_keep_size") << 20;
+        long millis = TimeUnit.SECONDS.toMillis(sessions.setting("idle_replication_slot_timeout"));
+        for (var name : new Slots(database).limit(bytes, millis)) {
+            LOG.warn(
+                    "the replication slot {} is lost: it was too far behind, or idle for too long",
+                    name);
         }
     }
 

@@ -16,6 +16,7 @@ import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.system.SystemCatalog;
+import dev.mainstay.sql.change.Slots;
 import dev.mainstay.sql.change.TableChanges;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlExecutor;
@@ -74,6 +75,7 @@ public final class SqlEngine implements Engine {
     private final StoredTables tables;
     private final Counting sequences;
     private final TableChanges changes;
+    private final Slots slots;
     private final Generations<String, List<Source>> texts = new Generations<>(TEXTS_KEPT);
     private final Plans plans = new Plans();
 
@@ -84,6 +86,7 @@ public final class SqlEngine implements Engine {
         this.tables = new StoredTables(database);
         this.sequences = new Counting(database);
         this.changes = new TableChanges(database);
+        this.slots = new Slots(database);
     }
 
     /// Counts a sequence for another node that asks; see [Counting#answer].
@@ -102,6 +105,7 @@ public final class SqlEngine implements Engine {
                         tables.activity(),
                         new StoredSizes(database, env),
                         changes.of(env),
+                        slots,
                         new StoredChanges(env),
                         new SessionSequences(sequences, env)));
         return services;

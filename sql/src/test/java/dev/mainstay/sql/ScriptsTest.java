@@ -32,6 +32,7 @@ class ScriptsTest {
                 "rights",
                 "routines",
                 "slices",
+                "slots",
                 "tables",
                 "transitions",
                 "triggers",

@@ -43,8 +43,10 @@ class SqlMembersTest {
 
             var lost = addVoter(first, second);
             addReplica(second, third);
+            delayReplica(first, second, third);
             eventually(() -> rows(third, "select ha.promote_member('n2')"));
             awaitHealth(third, "ok|3|3");
+            eventually(() -> assertThat(rows(third, "table late")).containsExactly("8"));
 
             lost.kill();
             awaitHealth(first, "critical|3|2");
@@ -92,6 +94,18 @@ class SqlMembersTest {
         awaitHealth(port, "critical|2|2");
         assertThatThrownBy(() -> rows(asked, "select ha.switchover('n2')"))
                 .hasMessageContaining("it has no vote");
+    }
+
+    private static void delayReplica(int leader, int voter, int replica) throws SQLException {
+        rows(leader, "alter system set recovery_min_apply_delay = '1h'");
+        var behind = "select pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()";
+        eventually(() ->
+                assertThatThrownBy(() -> rows(replica, "create temp table t (n int)"))
+                        .hasMessageContaining("recovery is delayed"));
+        rows(leader, "create table late as select 8");
+        eventually(() -> assertThat(rows(voter, "table late")).containsExactly("8"));
+        eventually(() -> assertThat(rows(replica, behind)).containsExactly("t"));
+        assertThatThrownBy(() -> rows(replica, "table late")).hasMessageContaining("not exist");
     }
 
     /// @param expected the status, how many vote, and how many of them answer

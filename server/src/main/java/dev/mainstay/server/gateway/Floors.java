@@ -11,9 +11,12 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import dev.mainstay.statemachine.mvcc.Records;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -101,6 +104,8 @@ final class Floors {
         long bound = now.recentBound();
         long kv = view.kvFloor();
         long floor = historyFloor(now, nowMicros, kv, Math.min(bound, view.historyFloor()));
+        // Slots outlast time, but not the limits of space.
+        floor = Math.min(floor, slotsFloor(view));
         if (kept.historyBytes() > 0 && now.historyBytes() > kept.historyBytes()) {
             // A tenth of what is there at a time, until it fits.
             long revisions = view.position().revision() - view.historyFloor();
@@ -119,6 +124,21 @@ final class Floors {
         if (isDue || now.isGarbageLeft()) {
             write.accept(new RaiseHistoryFloor(ids.next(), view.position().revision(), floor));
         }
+    }
+
+    /// The oldest revision that a replication slot still has.
+    private static long slotsFloor(ReadView view) {
+        long floor = Long.MAX_VALUE;
+        var end = Objects.requireNonNull(Keyspace.SLOTS.to());
+        try (var slots = view.records(Keyspace.SLOTS.from().bytes(), end.bytes(), false)) {
+            while (slots.next()) {
+                long revision = ByteBuffer.wrap(slots.value()).getLong(Records.SQL_HEADER);
+                if (revision != 0 && revision >= view.historyFloor()) {
+                    floor = Math.min(floor, revision);
+                }
+            }
+        }
+        return floor;
     }
 
     /// Table rows that the last 64 MB of commands replaced or deleted stay readable for running

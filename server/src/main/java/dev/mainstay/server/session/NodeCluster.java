@@ -41,6 +41,8 @@ public final class NodeCluster implements Cluster {
 
     private final PastPositions past = new PastPositions();
 
+    private final Throughput throughput = new Throughput();
+
     private final Chronicle chronicle;
 
     private final Comparison comparison;
@@ -57,13 +59,21 @@ public final class NodeCluster implements Cluster {
     /// To be called now and then: the more often, the nearer is what [#nodes] says of those that
     /// lag.
     public void look() {
-        past.add(gateway.store().position());
+        var store = gateway.store();
+        var now = store.position();
+        past.add(now);
+        throughput.add(System.nanoTime(), now.lsn(), store);
     }
 
     @Override
     public Position position() {
         var now = gateway.store().position();
         return new Position(now.lsn(), now.term(), now.micros() - EPOCH_MICROS);
+    }
+
+    /// Whether this member has no vote.
+    public boolean isReplica() {
+        return gateway.membership().isReplica(gateway.standing().self());
     }
 
     /// By which users are let in.
@@ -163,7 +173,8 @@ public final class NodeCluster implements Cluster {
                         applied.revision(),
                         applied.lsn(),
                         Math.max(0, told.committed() - applied.index()),
-                        applied.micros() - EPOCH_MICROS));
+                        applied.micros() - EPOCH_MICROS),
+                told.rate());
     }
 
     /// What this member answers to those of [#askBy].
@@ -174,7 +185,11 @@ public final class NodeCluster implements Cluster {
             Replay replay, BooleanSupplier isCopying, UnaryOperator<byte[]> sessions) {
         return question ->
                 OwnProgress.isAskedFor(question)
-                        ? OwnProgress.of(gateway, replay.position(), isCopying.getAsBoolean())
+                        ? OwnProgress.of(
+                                        gateway,
+                                        replay.position(),
+                                        isCopying.getAsBoolean(),
+                                        throughput.rate())
                                 .encode()
                         : sessions.apply(question);
     }

@@ -83,7 +83,7 @@ public final class NodeReplica implements Replica {
 
     /// What queries stay at takes the space of what has changed since.
     private boolean mustGoOn() {
-        return term() != 0 || gateway.isDiskFull();
+        return term() != 0 || gateway.isDiskFull() || gateway.isDeviant();
     }
 
     @Override

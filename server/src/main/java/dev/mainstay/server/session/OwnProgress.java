@@ -2,6 +2,7 @@ package dev.mainstay.server.session;
 
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.function.session.Cluster.Rate;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -22,7 +23,8 @@ record OwnProgress(
         Position shown,
         long stalenessMillis,
         boolean isCopying,
-        int format) {
+        int format,
+        @Nullable Rate rate) {
 
     private static final String QUESTION = "progress";
     private static final int MARK = 'P';
@@ -36,7 +38,8 @@ record OwnProgress(
     }
 
     /// @param paused where its queries stay, if they do
-    static OwnProgress of(Gateway gateway, @Nullable Position paused, boolean isCopying) {
+    static OwnProgress of(
+            Gateway gateway, @Nullable Position paused, boolean isCopying, Rate rate) {
         var applied = gateway.store().position();
         var standing = gateway.standing();
         long committed = standing.committed().value();
@@ -47,7 +50,8 @@ record OwnProgress(
                 paused == null ? applied : paused,
                 paused == null ? gateway.stalenessMillis() : -1,
                 isCopying,
-                FormatGate.newest());
+                FormatGate.newest(),
+                rate);
     }
 
     byte[] encode() {
@@ -56,7 +60,11 @@ record OwnProgress(
             out.int64(at.index()).int64(at.term()).int64(at.revision());
             out.int64(at.lsn()).int64(at.micros());
         }
-        return out.int64(stalenessMillis).int8(isCopying ? 1 : 0).int32(format).toByteArray();
+        out.int64(stalenessMillis).int8(isCopying ? 1 : 0).int32(format);
+        if (rate != null) {
+            out.int64(rate.now()).int64(rate.peak());
+        }
+        return out.toByteArray();
     }
 
     /// Null if the member has not answered, or does not know the question.
@@ -73,7 +81,8 @@ record OwnProgress(
                 position(in),
                 in.int64(),
                 in.flag(),
-                in.int32());
+                in.int32(),
+                in.remaining() == 0 ? null : new Rate(in.int64(), in.int64()));
     }
 
     private static Position position(ByteSource in) {

@@ -7,10 +7,12 @@ import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
 import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.storage.MemoryByteStore;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import java.nio.ByteBuffer;
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The bound on the bytes of old versions, over a real store in which none is old by its time.
+/// The bound on the bytes of old versions, over a real store in which none is old by its time; and
+/// what slots keep.
 class FloorsTest {
 
     private static final long MIB = 1 << 20;
@@ -60,8 +63,12 @@ class FloorsTest {
     }
 
     private static void apply(Command command) {
+        apply(store, command);
+    }
+
+    private static void apply(Store target, Command command) {
         var commands = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
-        var _ = store.apply(store.position().index() + 1, 1, NOW_MICROS, commands, _ -> false);
+        var _ = target.apply(target.position().index() + 1, 1, NOW_MICROS, commands, _ -> false);
     }
 
     /// Looks as often as it takes, and says to where each look has raised the floor.
@@ -83,6 +90,40 @@ class FloorsTest {
         try (var view = store.openReadView()) {
             return view.historyFloor();
         }
+    }
+
+    @Test
+    void aSlot_keepsWhatIsTooOld_untilItIsGone() {
+        try (var small =
+                MvccStore.open(new MemoryByteStore(), new ChangeFeed(1), StoreSettings.DEFAULT)) {
+            var slot = Keyspace.SLOTS.from();
+            var kept = new GroupGateway.Kept(Duration.ZERO, 0, DAY, 1_000_000);
+            var floors =
+                    new Floors(
+                            kept, () -> small, NOW_MICROS, () -> false, IDS, c -> apply(small, c));
+            for (int i = 0; i < 5; i++) {
+                write(small, new Write.Put(slot, ByteBuffer.allocate(8).putLong(3).array()));
+            }
+            floors.look(true, NOW_MICROS);
+            floors.look(true, NOW_MICROS);
+            try (var view = small.openReadView()) {
+                assertThat(view.kvFloor()).isEqualTo(3);
+            }
+
+            write(small, new Write.Delete(slot));
+            floors.look(true, NOW_MICROS);
+
+            try (var view = small.openReadView()) {
+                assertThat(view.kvFloor()).isGreaterThan(3);
+            }
+        }
+    }
+
+    private static void write(Store target, Write write) {
+        long now = target.position().revision();
+        apply(
+                target,
+                new Command.Commit(IDS.next(), now, now, List.of(write), List.of(), List.of()));
     }
 
     @Test

@@ -35,7 +35,9 @@ record OneNode(MemoryReplica replica, List<String> followers, Supplier<Sessions>
         long lsn = position().lsn();
         var nodes = new ArrayList<Node>();
         nodes.add(new Node(self(), role, 1, lsn, null, 0, "test", addresses, true, null, null));
-        var intake = new Intake(lsn + 1, null, 7, false, 3, new Applied(1, 2, lsn, 0, 0));
+        var intake =
+                new Intake(
+                        lsn + 1, null, 7, false, 3, new Applied(1, 2, lsn, 0, 0), new Rate(5, 6));
         for (var name : followers) {
             var sender = new Sender(100 + nodes.size(), position().micros());
             nodes.add(

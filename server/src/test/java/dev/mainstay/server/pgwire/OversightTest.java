@@ -131,6 +131,28 @@ class OversightTest {
     }
 
     @Test
+    void aState_isKeptUntilTooMuchIsWrittenBehindIt() throws Exception {
+        answer(session, "SET ha.max_snapshot_age = 0");
+        answer(session, "SET ha.snapshot_space_limit = '100kB'");
+        answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        answer(session, "SELECT count(*) FROM t");
+        growOld();
+        answer(other, "INSERT INTO t SELECT generate_series(101, 200)");
+        growOld();
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("100");
+
+        answer(other, "INSERT INTO t SELECT generate_series(201, 20000)");
+        growOld();
+
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo(TOO_OLD);
+        answer(session, "ROLLBACK");
+        answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+        answer(session, "SELECT count(*) FROM t");
+        growOld();
+        assertThat(answer(session, "SELECT count(*) FROM t")).isEqualTo("20000");
+    }
+
+    @Test
     void withoutALimit_aStateIsKept() throws Exception {
         answer(session, "SET ha.max_snapshot_age = 0");
         answer(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");

@@ -516,16 +516,13 @@ class StandbyTest {
     @Test
     void theChaptersSettings_sayWhatIsTrueHere() throws SQLException {
         assertThat(answer("SHOW max_standby_streaming_delay")).isEqualTo("-1");
-        assertThat(answer("SHOW idle_replication_slot_timeout")).isEqualTo("0");
+        assertThat(answer("SHOW idle_replication_slot_timeout")).isEqualTo("7d");
         assertThat(answer("SHOW synchronized_standby_slots")).isEmpty();
         assertThat(answer("SHOW sync_replication_slots")).isEqualTo("off");
         assertThat(answer("SHOW primary_conninfo")).isEmpty();
-        assertThat(
-                        answer(
-                                "SELECT extra_desc FROM pg_settings WHERE name ="
-                                        + " 'recovery_min_apply_delay'"))
+        assertThat(answer("SELECT extra_desc FROM pg_settings WHERE name =" + " 'wal_keep_size'"))
                 .isEqualTo("Has no effect in Mainstay.");
-        assertThat(answer("ALTER SYSTEM SET recovery_min_apply_delay = '1h'")).startsWith("0A000 ");
+        assertThat(answer("ALTER SYSTEM SET wal_keep_size = '1GB'")).startsWith("0A000 ");
         assertThat(answer("ALTER ROLE postgres SET recovery_min_apply_delay = '1h'"))
                 .startsWith("55P02 ");
         assertThat(answer("SET ha.no_such_thing = 1")).startsWith("42602 ");
@@ -633,6 +630,8 @@ class StandbyTest {
                     .isEqualTo("(n2,test,3,2)");
             assertThat(Clients.answer(other, "SELECT max(revision) FROM ha.apply_stats"))
                     .isEqualTo("2");
+            var bandwidth = "SELECT b::text FROM ha.replication_bandwidth b WHERE name = 'n2'";
+            assertThat(Clients.answer(other, bandwidth)).isEqualTo("(n2,5,6)");
         }
     }
 

@@ -21,6 +21,9 @@ public final class CatalogStore {
     private volatile Loaded newest =
             new Loaded(0, Map.of(), Snapshot.of(BuiltIn.all(), 0), Map.of());
 
+    /// The last one that was not the newest, for queries that are paused or delayed. Volatile too.
+    private volatile Loaded older = newest;
+
     private final String member;
 
     /// Of a node that nothing is set for alone.
@@ -40,9 +43,15 @@ public final class CatalogStore {
         if (known.epoch == epoch) {
             return known.snapshot;
         }
+        var other = older;
+        if (other.epoch == epoch) {
+            return other.snapshot;
+        }
         var loaded = load(transaction, epoch, known.stored);
         if (epoch > newest.epoch) {
             newest = loaded;
+        } else {
+            older = loaded;
         }
         return loaded.snapshot;
     }

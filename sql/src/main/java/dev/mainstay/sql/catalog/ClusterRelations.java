@@ -130,7 +130,13 @@ final class ClusterRelations {
                         new Shown("revision", Oids.INT8),
                         new Shown("bytes", Oids.INT8),
                         new Shown("entries_waiting", Oids.INT8),
-                        moment("last_commit")));
+                        moment("last_commit")),
+                relation(
+                        14,
+                        "replication_bandwidth",
+                        text("name"),
+                        new Shown("bytes_per_second", Oids.INT8),
+                        new Shown("peak_bytes_per_second", Oids.INT8)));
     }
 
     private static List<Relation> past() {

@@ -91,13 +91,14 @@ final class SystemSettings {
         }
     }
 
-    /// Of those that a node reads from its own options only this product's, and the one that
-    /// commits look at.
+    /// Of those that a node reads from its own options only this product's, and those that the
+    /// cluster obeys.
     private static void checkChangeable(Setting setting, String name) {
         switch (setting.context()) {
             case USER, SUPERUSER -> {}
             case SIGHUP -> {
-                if (!setting.name().equals(STANDBY_NAMES) && !setting.name().startsWith("ha.")) {
+                if (!SettingList.OF_CLUSTER.contains(setting.name())
+                        && !setting.name().startsWith("ha.")) {
                     throw SqlException.unsupported("ALTER SYSTEM SET " + setting.name());
                 }
             }

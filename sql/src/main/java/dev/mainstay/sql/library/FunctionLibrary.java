@@ -13,6 +13,7 @@ import dev.mainstay.sql.function.session.MemberFunctions;
 import dev.mainstay.sql.function.session.RecoveryFunctions;
 import dev.mainstay.sql.function.session.SequenceFunctions;
 import dev.mainstay.sql.function.session.SessionFunctions;
+import dev.mainstay.sql.function.session.SlotFunctions;
 import dev.mainstay.sql.function.time.TimeFunctions;
 
 /// All functions that packages of their own have.
@@ -29,6 +30,7 @@ public final class FunctionLibrary implements Builtins.Library {
         JsonFunctions.register(builtins);
         LockFunctions.register(builtins);
         MemberFunctions.register(builtins);
+        SlotFunctions.register(builtins);
         RecoveryFunctions.register(builtins);
         ScalarFunctions.register(builtins);
         SequenceFunctions.register(builtins);

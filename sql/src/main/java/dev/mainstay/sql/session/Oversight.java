@@ -6,8 +6,8 @@ import dev.mainstay.sql.txn.Transaction;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Takes from a session what it may have no longer: a state that is older than
-/// `ha.max_snapshot_age`, for which the disk keeps all that has changed since, and with
+/// Takes from a session what it may have no longer: a state that is beyond `ha.max_snapshot_age` or
+/// `ha.snapshot_space_limit`, for which the disk keeps all that has changed since, and with
 /// `ha.terminate_dropped_roles` its life. One thread other than the session's.
 final class Oversight {
 
@@ -43,8 +43,15 @@ final class Oversight {
         return transaction.isolation() != Transaction.Isolation.READ_COMMITTED;
     }
 
+    /// The greatest age that both limits allow now.
     private long limitNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(context.settings.number("ha.max_snapshot_age"));
+        long millis = context.settings.number("ha.max_snapshot_age");
+        long kilobytes = context.settings.number("ha.snapshot_space_limit");
+        return Math.min(
+                millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis),
+                kilobytes == 0
+                        ? Long.MAX_VALUE
+                        : context.node.written().ageNanos(kilobytes << 10, System.nanoTime()));
     }
 
     /// The session's transaction, if it keeps a state that is.
@@ -53,10 +60,8 @@ final class Oversight {
         if (transaction == null) {
             return null;
         }
-        long limit = limitNanos();
-        return limit > 0 && context.node.database().ageNanos(transaction) > limit
-                ? transaction
-                : null;
+        long age = context.node.database().ageNanos(transaction);
+        return age > limitNanos() ? transaction : null;
     }
 
     /// It may be in another transaction by now.

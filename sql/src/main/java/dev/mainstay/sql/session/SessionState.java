@@ -178,11 +178,16 @@ final class SessionState implements Backend, Settings.Session {
     }
 
     @Override
-    public Cluster.@Nullable Position pausedAt() {
+    public Cluster.@Nullable Position heldAt() {
         var at = context.node.database().replay().position();
         return at == null
                 ? null
                 : new Cluster.Position(at.lsn(), at.term(), at.micros() - EPOCH_MICROS);
+    }
+
+    @Override
+    public boolean isReplayPaused() {
+        return context.node.database().replay().isPaused();
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.session.Backends;
-import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.Settings;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction.Isolation;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,6 +42,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private final ScheduledThreadPoolExecutor timer;
     private final long startMicros = Clock.micros();
     private final Counters counters = new Counters();
+    private final Written written = new Written();
 
     /// @param node its number in the cluster, 0 to 2047
     /// @param limit how many sessions there may be
@@ -171,13 +170,24 @@ public final class Sessions implements Backends, AutoCloseable {
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
             var now = look();
+            written.add(System.nanoTime(), database.lsn());
             present.forEach(session -> session.oversee(now));
         }
     }
 
+    /// For the thread of [#oversee].
+    Written written() {
+        return written;
+    }
+
+    /// What an integer parameter is for this node, in its own unit.
+    public long setting(String name) {
+        look();
+        return Settings.number(name, catalog.system());
+    }
+
     /// How long open transactions may go on when this node stops.
     public Duration drainTimeout() {
-        var name = "ha.drain_timeout";
         if (!open.isEmpty()) {
             try {
                 look();
@@ -185,9 +195,7 @@ public final class Sessions implements Backends, AutoCloseable {
                 // Then what was known last counts.
             }
         }
-        var initial = Objects.requireNonNull(SettingList.find(name)).initial();
-        return Duration.ofMillis(
-                Settings.millis(name, catalog.system().getOrDefault(name, initial)));
+        return Duration.ofMillis(Settings.number("ha.drain_timeout", catalog.system()));
     }
 
     ScheduledThreadPoolExecutor timer() {

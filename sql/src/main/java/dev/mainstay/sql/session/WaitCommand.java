@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// WAIT FOR LSN: returns when this node shows what was committed up to a position.
 ///
 /// Without a mode it works on the leader too, so that whoever was given a position need not know
-/// who leads. A node that shows something has it on disk, so the modes wait for the same.
+/// who leads. A node that shows something has it on disk, so the modes wait for the same, unless
+/// queries are paused or delayed.
 final class WaitCommand {
 
     static final List<Column> COLUMNS = List.of(new Column("status", Types.get(Oids.TEXT)));
@@ -123,7 +124,7 @@ final class WaitCommand {
             if (isForStandby && !context.state.isStandby()) {
                 return notInRecovery(options);
             }
-            long now = context.node.database().lsn();
+            long now = reached(options);
             if (Long.compareUnsigned(now, target) >= 0) {
                 return "success";
             }
@@ -133,6 +134,12 @@ final class WaitCommand {
             context.cancellation.check();
             LockSupport.parkNanos(LOOK_NANOS);
         }
+    }
+
+    private long reached(Options options) {
+        boolean isForQueries = options.mode.isEmpty() || options.mode.equals("standby_replay");
+        var held = isForQueries && context.state.isStandby() ? context.state.heldAt() : null;
+        return held == null ? context.node.database().lsn() : held.lsn();
     }
 
     private static String notInRecovery(Options options) {

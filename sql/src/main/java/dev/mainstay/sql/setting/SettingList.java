@@ -57,6 +57,15 @@ public final class SettingList {
                             + "|wal_(keep_size|sender_.*|receiver_.*|retrieve_.*)"
                             + "|promote_trigger_file|vacuum_defer_cleanup_age");
 
+    /// Those of that chapter that the cluster obeys, which ALTER SYSTEM sets.
+    public static final Set<String> OF_CLUSTER =
+            Set.of(
+                    "idle_replication_slot_timeout",
+                    "max_replication_slots",
+                    "max_slot_wal_keep_size",
+                    "recovery_min_apply_delay",
+                    "synchronous_standby_names");
+
     /// Settable, but not in `pg_settings`.
     private static final Set<String> HIDDEN =
             Set.of("default_with_oids", "is_superuser", "role", "seed", "session_authorization");
@@ -158,7 +167,7 @@ public final class SettingList {
                 boot == null ? "" : boot,
                 row.text("category"),
                 row.text("short_desc"),
-                IDLE.matcher(name).matches()
+                IDLE.matcher(name).matches() && !OF_CLUSTER.contains(name)
                         ? "Has no effect in Mainstay."
                         : row.optional("extra_desc"));
     }

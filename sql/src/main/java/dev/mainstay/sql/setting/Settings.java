@@ -239,6 +239,18 @@ public final class Settings {
         return Long.parseLong(Reading.read(like, name, value));
     }
 
+    /// An integer parameter in its own unit, for who has no session.
+    ///
+    /// @param ofAll see [Session#ofAll]
+    public static long number(String name, Map<String, String> ofAll) {
+        var setting = SettingList.find(name);
+        if (setting == null) {
+            throw SettingList.unknown(name);
+        }
+        return Long.parseLong(
+                Reading.read(setting, name, ofAll.getOrDefault(name, setting.initial())));
+    }
+
     /// A value for others than this session; 22023 if it is none of this parameter.
     public static void check(String name, String value) {
         var setting = SettingList.find(name);

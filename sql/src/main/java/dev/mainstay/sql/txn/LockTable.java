@@ -15,7 +15,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// The locks of one node's transactions, in memory: they make writers wait for each other instead
-/// of failing. What they protect is checked again when a commit is applied, so losing them is safe.
+/// of failing. What they protect is checked again when a commit is applied, or that is void without
+/// them ([OwnLocks#term]): so losing them is safe.
 ///
 /// Any thread. All fields and those of the classes inside are guarded by `monitor`.
 final class LockTable {

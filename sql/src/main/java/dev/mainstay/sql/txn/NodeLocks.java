@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// out. Any thread.
 ///
 /// Locks are lost when another node leads, or when the way to it breaks; transactions go on, since
-/// their commit says what they relied on. Only a lock that keeps writers out of a table protects
-/// more than can be said there. So before it counts, the table's descriptor gets a new revision:
-/// every writer relies on the old one, and whoever lost its lock cannot commit any more. Once a
-/// table and term is enough, until the next place is lost.
+/// their commit says what they relied on. A lock that keeps writers out of a table protects more
+/// than can be said there. So before it counts, the table's descriptor gets a new revision: every
+/// writer relies on the old one, and whoever lost its lock cannot commit any more. Once a table and
+/// term is enough, until the next place is lost.
 public final class NodeLocks {
 
     /// Keys of advisory locks begin with it, which sessions may hold for ever.

@@ -13,7 +13,8 @@ public final class OldState {
     public static SqlException error() {
         return new SqlException(SqlState.SNAPSHOT_TOO_OLD, MESSAGE)
                 .withDetail(
-                        "The transaction has kept its state for longer than ha.max_snapshot_age.")
-                .withHint("SET ha.max_snapshot_age = 0 keeps it for ever.");
+                        "The transaction has kept its state beyond ha.max_snapshot_age or"
+                            + " ha.snapshot_space_limit.")
+                .withHint("With both at 0 it is kept for ever.");
     }
 }

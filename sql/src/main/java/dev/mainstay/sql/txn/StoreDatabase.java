@@ -172,10 +172,8 @@ public final class StoreDatabase implements Database {
             Function<Replica.Effects, Replica.Answer> log) {
         try {
             var effects = effects(mine, attempt);
-            if (effects != null && mine.isLocal() && replica.replay().position() != null) {
-                throw new SqlException(
-                                SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is paused")
-                        .withHint("Temporary tables need pg_wal_replay_resume().");
+            if (effects != null && mine.isLocal()) {
+                replica.replay().checkIsNewest();
             }
             if (effects == null) {
                 numbers.end(mine.knownId(), TransactionStatus.COMMITTED);

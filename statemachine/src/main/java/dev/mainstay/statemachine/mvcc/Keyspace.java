@@ -23,6 +23,11 @@ public final class Keyspace {
     public static final KeyRange ALL_CATALOG =
             new KeyRange(Key.copyOf(CATALOG), Key.copyOf((byte) (CATALOG + 1)));
 
+    /// Replication slots. Each value begins with eight bytes: the revision from which on history
+    /// shall be kept, or 0.
+    public static final KeyRange SLOTS =
+            new KeyRange(Key.copyOf(CATALOG, (byte) 'L'), Key.copyOf(CATALOG, (byte) 'M'));
+
     private static final Key KV_END = Key.copyOf((byte) (KV + 1));
 
     private static final KeyRange ALL_KV = new KeyRange(Key.copyOf(KV), KV_END);

@@ -4,6 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.function.session.Cluster;
 import dev.mainstay.sql.function.session.Cluster.Node;
+import dev.mainstay.sql.function.session.ReplicationSlots;
+import dev.mainstay.sql.function.session.SlotFunctions;
 import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Interval;
@@ -26,6 +28,8 @@ final class ClusterTables {
     static void addTo(Map<String, Request.Table> tables) {
         tables.put("pg_stat_replication", ClusterTables::senders);
         tables.put("pg_stat_wal_receiver", ClusterTables::receiver);
+        tables.put("pg_replication_slots", ClusterTables::slots);
+        tables.put("ha.replication_bandwidth", ClusterTables::bandwidth);
         tables.put("pg_hba_file_rules", ClusterTables::signOnRules);
         tables.put("ha.members", ClusterTables::members);
         tables.put("ha.upgrade_status", ClusterTables::upgrade);
@@ -205,6 +209,33 @@ final class ClusterTables {
                 cells.text(host(leader))
                         .int4(port(leader))
                         .text(Cluster.Addresses.connectionText(leader)));
+    }
+
+    private static void slots(Request request) {
+        for (var slot : request.env().service(ReplicationSlots.class).all()) {
+            request.add(
+                    new Cells(15)
+                            .text(slot.name())
+                            .nulls(1)
+                            .text("physical")
+                            .nulls(2)
+                            .flag(false)
+                            .flag(false)
+                            .nulls(3)
+                            .value(slot.lsn())
+                            .nulls(1)
+                            .text(slot.status())
+                            .value(SlotFunctions.safeBytes(request.env(), slot))
+                            .flag(false));
+        }
+    }
+
+    private static void bandwidth(Request request) {
+        for (var node : cluster(request).nodes()) {
+            var cells = new Cells(3).text(node.name());
+            var rate = node.intake() == null ? null : node.intake().rate();
+            request.add(rate == null ? cells.nulls(2) : cells.int8(rate.now()).int8(rate.peak()));
+        }
     }
 
     private static void members(Request request) {

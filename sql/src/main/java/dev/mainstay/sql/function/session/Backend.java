@@ -53,9 +53,10 @@ public interface Backend {
     /// Whether it has one, or will because it has written.
     boolean hasTransactionId();
 
-    /// Where this node's local queries stay until they are to go on with what it replays; null if
-    /// they do.
-    Cluster.@Nullable Position pausedAt();
+    /// Where this node's local queries are while they are paused or delayed; else null.
+    Cluster.@Nullable Position heldAt();
+
+    boolean isReplayPaused();
 
     /// See `pg_wal_replay_pause()`.
     void pauseReplay(boolean isPaused);

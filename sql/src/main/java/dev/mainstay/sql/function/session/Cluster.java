@@ -132,13 +132,19 @@ public interface Cluster {
     /// @param stalenessMillis see [#stalenessMillis]; -1 also while its queries are paused
     /// @param isCopying whether it fetches the whole state of the leader
     /// @param format the newest that it reads
+    /// @param rate null if it has not told
     record Intake(
             long flushedLsn,
             @Nullable Long flushLagMicros,
             long stalenessMillis,
             boolean isCopying,
             int format,
-            Applied applied) {}
+            Applied applied,
+            @Nullable Rate rate) {}
+
+    /// Bytes of transactions that a node applies in a second: of late, and the most since it
+    /// started.
+    record Rate(long now, long peak) {}
 
     /// What a node has applied since the cluster began, whatever its queries show.
     ///

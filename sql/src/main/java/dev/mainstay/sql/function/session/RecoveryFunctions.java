@@ -61,12 +61,12 @@ public final class RecoveryFunctions {
 
     /// What queries show.
     private static Cluster.Position replayed(Call call) {
-        var paused = call.env().service(Backend.class).pausedAt();
-        return paused == null ? cluster(call).position() : paused;
+        var held = call.env().service(Backend.class).heldAt();
+        return held == null ? cluster(call).position() : held;
     }
 
     private static boolean isPaused(Call call) {
-        return call.env().service(Backend.class).pausedAt() != null;
+        return call.env().service(Backend.class).isReplayPaused();
     }
 
     private static Object pause(Call call, boolean isPaused) {

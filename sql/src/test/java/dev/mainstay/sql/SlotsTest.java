@@ -1,0 +1,79 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.change.Slots;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.StoreDatabase;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Where replication slots are, and when they are given up. `scripts/slots.txt` has their errors.
+class SlotsTest {
+
+    private final StoreDatabase database = MemoryReplica.database();
+    private final Slots slots = new Slots(database);
+    private final Sessions sessions =
+            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 1);
+    private final TextClient client = new TextClient();
+    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+
+    @AfterEach
+    void close() {
+        session.close();
+        sessions.close();
+    }
+
+    private String ask(String text) {
+        return client.ask(session, text).lines().findFirst().orElseThrow();
+    }
+
+    @Test
+    void aSlot_goesForward_butNoFurtherThanTheLog() {
+        ask("create table t (a int)");
+        var begin = ask("select lsn from pg_create_physical_replication_slot('s', true)");
+        ask("insert into t values (1)");
+        var middle = ask("select ha.snapshot_lsn()");
+        ask("insert into t values (2)");
+        var advance = "select end_lsn from pg_replication_slot_advance('s', '%s')";
+
+        assertThat(ask(advance.formatted(middle))).isEqualTo(middle);
+        assertThat(ask(advance.formatted(begin)))
+                .isEqualTo(
+                        "! 55000 cannot advance replication slot to %s, minimum is %s"
+                                .formatted(begin, middle));
+        assertThat(ask("select new_values from pg_replication_slots, ha.changes(restart_lsn)"))
+                .contains("2");
+        var end = ask("select ha.snapshot_lsn()");
+        assertThat(ask(advance.formatted("FFFFFFFF/0"))).isEqualTo(end);
+    }
+
+    @Test
+    void oneThatIsTooFarBehind_isLost() {
+        ask("create table t (a text)");
+        ask("select pg_create_physical_replication_slot('old', true)");
+        ask("select pg_create_physical_replication_slot('empty')");
+        ask("insert into t values (repeat('a', 2000))");
+        ask("select pg_create_physical_replication_slot('young', true)");
+
+        assertThat(slots.limit(-1, 0)).isEmpty();
+        assertThat(slots.limit(1_000, 60_000_000)).containsExactly("old");
+        assertThat(slots.limit(1_000, 0)).isEmpty();
+
+        assertThat(ask("select array_agg(wal_status order by slot_name) from pg_replication_slots"))
+                .isEqualTo("{NULL,lost,reserved}");
+        assertThat(ask("select pg_replication_slot_advance('old', 'FF/0')")).startsWith("! 55000");
+    }
+
+    @Test
+    void oneThatIsIdleForTooLong_isLost() {
+        ask("select pg_create_physical_replication_slot('s', true)");
+        ask("select pg_sleep(0.01)");
+
+        assertThat(slots.limit(-1, 1)).containsExactly("s");
+    }
+}
