@@ -68,22 +68,20 @@ record PlannedStatement(
         }
     }
 
-    /// The tables whose rows it writes.
-    List<Integer> written() {
+    /// The steps that write rows.
+    List<Plan.Modify> writing() {
         if (plan.subPlans().isEmpty()) {
-            return plan.root() instanceof Plan.Modify modify
-                    ? List.of(modify.table().oid())
-                    : List.of();
+            return plan.root() instanceof Plan.Modify modify ? List.of(modify) : List.of();
         }
-        var tables = new ArrayList<Integer>();
+        var steps = new ArrayList<Plan.Modify>();
         var plans = new ArrayList<>(plan.subPlans());
         plans.add(plan.root());
         for (var part : plans) {
             if (part instanceof Plan.Modify modify) {
-                tables.add(modify.table().oid());
+                steps.add(modify);
             }
         }
-        return tables;
+        return steps;
     }
 
     Plan.Statement usablePlan() {

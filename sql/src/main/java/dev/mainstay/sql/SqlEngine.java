@@ -12,7 +12,6 @@ import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.system.SystemCatalog;
@@ -207,8 +206,8 @@ public final class SqlEngine implements Engine {
 
     @Override
     public boolean claim(Prepared prepared, Work work) {
-        for (int table : ((PlannedStatement) prepared).written()) {
-            if (!work.transaction().relyOnTable(table, CatalogKeys.relation(table).bytes())) {
+        for (var step : ((PlannedStatement) prepared).writing()) {
+            if (!StoredTables.claim(step, work.transaction(), work.env().catalog())) {
                 return false;
             }
         }

@@ -94,6 +94,16 @@ class ConstraintsUnderFaultsTest {
                     .lines()
                     .toList();
 
+    private static final List<String> DEFINITIONS =
+            List.of(
+                    "truncate child",
+                    "truncate late",
+                    "alter table parent alter code type int using code + 0",
+                    "alter table bearer alter code type int using 3 - code",
+                    "alter table follower alter id type int using id + 0",
+                    "create index if not exists by_parent on child (parent)",
+                    "drop index if exists by_parent");
+
     private static final List<String> LEVELS =
             List.of("read committed", "read committed", "repeatable read", "serializable");
 
@@ -160,6 +170,35 @@ class ConstraintsUnderFaultsTest {
 
         assertThat(here.ask("commit")).startsWith("! 40001");
         assertThat(there.ask("commit")).isEqualTo("COMMIT\n");
+    }
+
+    @Test
+    void aChildThatLostItsLock_isNotCommitted_ifItsParentsKeyIsAnotherRows() {
+        here.ask("begin; insert into bearer values (1, 1)");
+        changeLeader();
+        there.ask("update parent set code = 6 where id = 1; insert into parent values (3, 1)");
+        here.ask("insert into bearer values (2, 6)");
+        assertThat(there.ask("begin; delete from parent where id = 3")).endsWith("DELETE 1\n");
+
+        assertThat(here.ask("commit")).startsWith("! 40001");
+    }
+
+    @Test
+    void aChildThatLostItsLock_isNotCommitted_ifItsParentsTableWasWrittenAnew() {
+        here.ask("begin; insert into child values (1, 1)");
+        changeLeader();
+        there.ask("alter table parent add other float8 default random()");
+        assertThat(there.ask("delete from parent where id = 1")).isEqualTo("DELETE 1\n");
+
+        assertThat(here.ask("commit")).startsWith("! 40001");
+    }
+
+    @Test
+    void whoReadsAnOldState_looksForChildrenInNoOldTable() {
+        here.ask("begin isolation level repeatable read; select from parent");
+        there.ask("truncate child; insert into child values (1, 1)");
+
+        assertThat(here.ask("delete from parent where id = 1")).startsWith("! 40001");
     }
 
     @Test
@@ -231,7 +270,8 @@ class ConstraintsUnderFaultsTest {
     }
 
     private static String change(RandomGenerator random) {
-        var change = CHANGES.get(random.nextInt(CHANGES.size()));
+        var kind = random.nextInt(50) == 0 ? DEFINITIONS : CHANGES;
+        var change = kind.get(random.nextInt(kind.size()));
         return NUMBER.matcher(change).replaceAll(_ -> String.valueOf(random.nextInt(4)));
     }
 

@@ -323,6 +323,8 @@ final class Alteration {
         for (var constraint : unchecked) {
             ddl.rewrite().check(ddl.work(), after, constraint);
         }
+        var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
+        new ForeignKeys(ddl, naming).checkRows(after, changed);
     }
 
     /// New columns are not asked for NULLs: their default has been looked at.

@@ -13,7 +13,10 @@ import dev.mainstay.sql.function.Casts;
 import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// FOREIGN KEY constraints.
 final class ForeignKeys {
@@ -198,6 +201,35 @@ final class ForeignKeys {
                     "invalid "
                             + when
                             + " action for foreign key constraint containing generated column");
+        }
+    }
+
+    /// After these columns of the table have got other values: 23503 if a row lacks its parent now.
+    void checkRows(Relation table, List<Integer> changed) {
+        for (var constraint : table.constraints()) {
+            var key = constraint.foreign();
+            if (key != null && !Collections.disjoint(constraint.columns(), changed)) {
+                checkRows(table, constraint, ddl.view().relation(key.table()));
+            }
+        }
+        for (var child : ddl.view().referencing(table.oid())) {
+            for (var constraint : child.constraints()) {
+                var key = constraint.foreign();
+                if (key != null
+                        && key.table() == table.oid()
+                        && !Collections.disjoint(key.columns(), changed)) {
+                    checkRows(child, constraint, child);
+                }
+            }
+        }
+    }
+
+    /// @param other the table that is not the altered one
+    private void checkRows(
+            Relation child, Relation.Constraint constraint, @Nullable Relation other) {
+        ddl.lock(Objects.requireNonNull(other), Ddl.SHARE_ROW_EXCLUSIVE);
+        if (constraint.isValidated()) {
+            ddl.rewrite().check(ddl.work(), child, constraint);
         }
     }
 

@@ -238,7 +238,7 @@ final class ChildActions {
         }
         var transaction = execution.transaction();
         // Whoever adds a child locks its parent. What else others do here does not matter.
-        if (!transaction.keepLocks()) {
+        if (!transaction.kept().keepAll()) {
             transaction.expectUnchanged(from, IndexKeys.after(from));
         }
         // One that is gone when its lock comes may have moved, or others may lie behind it.

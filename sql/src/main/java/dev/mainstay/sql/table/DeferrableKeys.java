@@ -8,7 +8,6 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,10 +48,7 @@ final class DeferrableKeys {
     private void check(IndexKeys keys, @Nullable Object[] values) {
         var transaction = execution.transaction();
         var from = keys.prefix(new KeySink(), values, values.length).toByteArray();
-        transaction.lock(from, Strength.UPDATE, Wait.BLOCK);
-        if (!transaction.keepLocks()) {
-            transaction.expectUnchanged(from, IndexKeys.after(from));
-        }
+        transaction.kept().lock(from);
         for (var rows = rows(from); rows.size() > 1; ) {
             rows.forEach(row -> transaction.awaitLock(row.bytes(), Strength.KEY_SHARE));
             var left = rows(from);

@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement owes to foreign keys: each written row is remembered, and looked at when the
@@ -71,11 +72,22 @@ final class ForeignKeys {
     static void rely(Transaction transaction, Relation table) {
         var descriptor = CatalogKeys.relation(table.oid()).bytes();
         if (!transaction.relyOnTable(table.oid(), descriptor)) {
-            throw new SqlException(
-                    SqlState.T_R_SERIALIZATION_FAILURE,
-                    "could not serialize access due to a change of table \"%s\""
-                            .formatted(table.name()));
+            throw changed(table);
         }
+    }
+
+    /// The same of one in which parents or children will be looked for.
+    private void keep(int table) {
+        if (!execution.transaction().kept().keepTable(table, CatalogKeys.relation(table).bytes())) {
+            throw changed(Objects.requireNonNull(execution.catalog().relation(table)));
+        }
+    }
+
+    private static SqlException changed(Relation table) {
+        return new SqlException(
+                SqlState.T_R_SERIALIZATION_FAILURE,
+                "could not serialize access due to a change of table \"%s\""
+                        .formatted(table.name()));
     }
 
     private Involved involved(Relation table) {
@@ -105,6 +117,7 @@ final class ForeignKeys {
     private void owe(Constraint constraint, TableLayout layout, @Nullable Object[] row) {
         @Nullable Object[] values = values(constraint.columns(), row);
         if (parents.isNeeded(constraint, layout, values)) {
+            keep(Objects.requireNonNull(constraint.foreign()).table());
             later(constraint, () -> parents.check(constraint, layout, values));
         }
     }
@@ -141,6 +154,7 @@ final class ForeignKeys {
                 return;
             }
         }
+        keep(reference.child.oid());
         char action = now == null ? foreign(reference).onDelete() : foreign(reference).onUpdate();
         if (action == 'a') {
             later(reference.constraint, () -> children.refuse(parent, reference, key, true));

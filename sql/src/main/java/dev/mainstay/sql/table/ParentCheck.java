@@ -75,11 +75,11 @@ final class ParentCheck {
                 sought == null
                         ? null
                         : index.prefix(new KeySink(), sought, sought.length).toByteArray();
-        if (entry != null && known.size() < KNOWN_MAX && !known.add(Key.wrap(entry))) {
-            return;
-        }
-        if ((entry == null || !exists(layout, index, entry))
-                && (!isChangeable || keys.isReferredTo(child.table(), constraint, values))) {
+        if (entry != null && (known.contains(Key.wrap(entry)) || exists(layout, index, entry))) {
+            if (known.size() < KNOWN_MAX) {
+                known.add(Key.wrap(entry));
+            }
+        } else if (!isChangeable || keys.isReferredTo(child.table(), constraint, values)) {
             var violations = new Violations(child, execution);
             throw violation(constraint, child)
                     .withDetail(
@@ -109,7 +109,7 @@ final class ParentCheck {
                             : IndexKeys.rowKey(
                                     parent.table().storage(), entry, found.value(), found.offset());
             if (Arrays.equals(owner, row)) {
-                transaction.parents().keep(entry, owner, found.revision());
+                transaction.kept().keepParent(entry, owner, found.revision());
                 return true;
             }
             row = owner;

@@ -1,5 +1,7 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -11,6 +13,7 @@ import dev.mainstay.sql.function.session.TableActivity.Kind;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Transaction;
 
 /// The tables of one database. One for all sessions.
 public final class StoredTables implements TableAccess {
@@ -53,6 +56,30 @@ public final class StoredTables implements TableAccess {
     @Override
     public Rows lock(Plan.LockRows plan, Execution execution) {
         return new LockedRows(plan, layouts, execution);
+    }
+
+    /// Locks the table that a step writes, and those in which its foreign keys will certainly look.
+    /// False if DDL was faster: then it must be planned again.
+    public static boolean claim(Plan.Modify step, Transaction transaction, CatalogView catalog) {
+        var table = step.table();
+        if (!transaction.relyOnTable(table.oid(), table.key().bytes())) {
+            return false;
+        }
+        if (step.command() == Query.Command.INSERT) {
+            for (var constraint : table.constraints()) {
+                var key = constraint.foreign();
+                if (key != null && !keep(transaction, key.table())) {
+                    return false;
+                }
+            }
+        }
+        return step.command() != Query.Command.DELETE
+                || catalog.referencing(table.oid()).stream()
+                        .allMatch(child -> keep(transaction, child.oid()));
+    }
+
+    private static boolean keep(Transaction transaction, int table) {
+        return transaction.kept().keepTable(table, CatalogKeys.relation(table).bytes());
     }
 
     @Override

@@ -235,7 +235,7 @@ final class OwnLocks implements LocksInUse {
         }
     }
 
-    /// See [Transaction#keepLocks].
+    /// See [KeptLocks#keepAll].
     boolean keep() {
         return holder != null && fence() && !hasLost;
     }
@@ -281,6 +281,11 @@ final class OwnLocks implements LocksInUse {
         } catch (Holder.LostException _) {
             return false;
         }
+    }
+
+    /// Where the last lock was taken.
+    @Nullable Holder present() {
+        return holder;
     }
 
     boolean isIn(@Nullable Holder place) {
@@ -387,6 +392,11 @@ final class OwnLocks implements LocksInUse {
         var present = holder == null ? place() : holder;
         holder = null;
         return present;
+    }
+
+    /// Takes back what [#leave] gave.
+    void takeBack(Holder place) {
+        holder = place;
     }
 
     /// Nobody knows what became of the commit. If it relies on its locks they stay, until `decide`

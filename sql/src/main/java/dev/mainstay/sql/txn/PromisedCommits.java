@@ -182,7 +182,7 @@ final class PromisedCommits {
         } finally {
             if (!isPromised) {
                 place.leave();
-                locks.release();
+                transaction.locks.takeBack(locks);
                 session.end(id, false);
             }
         }

@@ -12,7 +12,7 @@ final class Savepoints {
     private final Moves moves;
     private final Reliance reliance;
     private final OwnLocks locks;
-    private final Parents parents;
+    private final KeptLocks kept;
     private final List<Mark> marks = new ArrayList<>();
 
     /// Marks before this one can no longer be returned to.
@@ -24,7 +24,7 @@ final class Savepoints {
             int moves,
             Reliance.State relied,
             int locks,
-            int parents) {}
+            int kept) {}
 
     Savepoints(
             WriteBuffer buffer,
@@ -32,8 +32,8 @@ final class Savepoints {
             Moves moves,
             Reliance reliance,
             OwnLocks locks,
-            Parents parents) {
-        this.parents = parents;
+            KeptLocks kept) {
+        this.kept = kept;
         this.buffer = buffer;
         this.deferred = deferred;
         this.moves = moves;
@@ -49,7 +49,7 @@ final class Savepoints {
                         moves.mark(),
                         reliance.mark(),
                         locks.mark(),
-                        parents.mark()));
+                        kept.mark()));
         return marks.size() - 1;
     }
 
@@ -59,7 +59,7 @@ final class Savepoints {
         buffer.rollbackTo(mark.writes);
         deferred.rollbackTo(mark.deferred);
         moves.rollbackTo(mark.moves);
-        parents.rollbackTo(mark.parents);
+        kept.rollbackTo(mark.kept);
         if (!isReadRelied) {
             // What nobody relies on any more, others may change.
             reliance.rollbackTo(mark.relied);

@@ -51,7 +51,7 @@ final class StoreTransaction implements Transaction {
     private volatile boolean isCancelled;
 
     private final Moves moves;
-    private final Parents parents;
+    private final KeptLocks kept;
     private final Savepoints savepoints;
 
     StoreTransaction(
@@ -71,8 +71,8 @@ final class StoreTransaction implements Transaction {
         tables = new TablesInUse(replica, locks, reliance);
         claims = new Claims(replica, locks);
         moves = new Moves(this, replica);
-        parents = new Parents(locks, reliance, fresh);
-        savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, parents);
+        kept = new KeptLocks(this, replica, reliance, fresh);
+        savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, kept);
     }
 
     @Override
@@ -375,8 +375,8 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
-    public Parents parents() {
-        return parents;
+    public KeptLocks kept() {
+        return kept;
     }
 
     @Override
@@ -419,11 +419,6 @@ final class StoreTransaction implements Transaction {
             var range = new KeyRange(Key.wrap(from), Key.wrap(to));
             reliance.onRange(range, now.position().revision());
         }
-    }
-
-    @Override
-    public boolean keepLocks() {
-        return locks.keep();
     }
 
     @Override
@@ -475,7 +470,7 @@ final class StoreTransaction implements Transaction {
         if (buffer.isEmpty() && !fresh.hasSent()) {
             return null;
         }
-        parents.secure();
+        kept.secure();
         if (buffer.bytes() > COMMAND_BYTES) {
             fresh.sendAhead(FreshRanges.ALL, id());
         }

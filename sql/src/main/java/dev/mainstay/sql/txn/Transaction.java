@@ -162,8 +162,8 @@ public interface Transaction {
     /// Where rows are whose keys have changed.
     Moves moves();
 
-    /// The rows that its foreign keys refer to.
-    Parents parents();
+    /// The locks that its keys rest on.
+    KeptLocks kept();
 
     /// Whether the present command wrote or deleted this key, or code within it.
     boolean hasJustWritten(byte[] key);
@@ -183,10 +183,6 @@ public interface Transaction {
 
     /// The commit fails with 40001 if anything in the range changes from now on.
     void expectUnchanged(byte[] from, byte[] to);
-
-    /// The commit fails with 40001 if a lock is lost before it, as when another node leads. False
-    /// if one was lost already.
-    boolean keepLocks();
 
     /// Runs `check` for a deferred constraint when the transaction is about to commit, or when the
     /// constraint becomes immediate. Not if a mark before is returned to.
