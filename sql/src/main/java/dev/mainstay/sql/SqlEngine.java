@@ -218,7 +218,12 @@ public final class SqlEngine implements Engine {
     public Rows run(Prepared prepared, @Nullable Object[] arguments, Work work) {
         var plan = allowed(prepared, work).usablePlan();
         var execution = execution(arguments, work);
-        return new StatementRows(Executor.open(plan, execution), execution);
+        try {
+            return new StatementRows(Executor.open(plan, execution), execution);
+        } catch (RuntimeException e) {
+            execution.close();
+            throw e;
+        }
     }
 
     /// The statement, if the session's user may run it.

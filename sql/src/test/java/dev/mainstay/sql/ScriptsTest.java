@@ -22,6 +22,7 @@ class ScriptsTest {
                 "cursors",
                 "functions",
                 "instead",
+                "interference",
                 "keys",
                 "loads",
                 "merge",

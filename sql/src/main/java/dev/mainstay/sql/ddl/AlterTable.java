@@ -34,6 +34,7 @@ final class AlterTable {
             new AlterIndex(ddl).run(found, statement.cmds());
             return;
         }
+        ddl.checkUnused(relation, "ALTER TABLE");
         var alteration = new Alteration(ddl, relation);
         for (var action : statement.cmds()) {
             checkKind(relation, action);

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// A relation in the hands of ALTER TABLE: its draft, and what must be done to its rows at the end.
 final class Alteration {
@@ -308,6 +309,8 @@ final class Alteration {
     /// Stores the descriptor and does what the rows need, all of it in one pass if they are written
     /// anyway.
     private void finish() {
+        var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
+        var keys = new ForeignKeys(ddl, naming).lockKeysOver(draft.build(), changed);
         Relation after;
         if (isRebuilt && before.storage() != 0) {
             constants.forEach(values::putIfAbsent);
@@ -323,15 +326,15 @@ final class Alteration {
         for (var constraint : unchecked) {
             ddl.rewrite().check(ddl.work(), after, constraint);
         }
-        var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
-        new ForeignKeys(ddl, naming).checkRows(after, changed);
+        for (var key : keys) {
+            var child = key.child() == after.oid() ? after : ddl.view().relation(key.child());
+            ddl.rewrite().check(ddl.work(), Objects.requireNonNull(child), key.constraint());
+        }
     }
 
-    /// New columns are not asked for NULLs: their default has been looked at.
     private void checkNotNull(Relation table) {
-        var known = notNull.stream().filter(n -> n <= before.columns().size()).toList();
-        if (!known.isEmpty() && before.storage() != 0) {
-            ddl.rewrite().checkNotNull(ddl.work(), table, known);
+        if (!notNull.isEmpty() && before.storage() != 0) {
+            ddl.rewrite().checkNotNull(ddl.work(), table, notNull);
         }
     }
 }

@@ -39,6 +39,7 @@ final class CreateIndex {
         ddl.permissions().checkCreate(found.relation().namespace());
         var table = found.relation();
         ddl.lock(table, Ddl.SHARE);
+        ddl.checkUnused(table, "CREATE INDEX");
         var given = statement.idxname();
         if (given != null
                 && new NewRelations(ddl)

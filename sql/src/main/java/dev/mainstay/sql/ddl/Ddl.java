@@ -31,6 +31,10 @@ final class Ddl {
 
     static final int SHARE_ROW_EXCLUSIVE = 6;
     static final int ACCESS_EXCLUSIVE = 8;
+
+    /// Checks that wait for the commit do without the index.
+    static final String DROP_INDEX = "DROP INDEX";
+
     static final int SHARE_UPDATE_EXCLUSIVE = 4;
 
     final DdlContext context;
@@ -316,6 +320,25 @@ final class Ddl {
         checkChangeable(relation.oid(), relation.name());
         context.transaction().lockTable(relation.oid(), relation.key().bytes(), mode, Wait.BLOCK);
         editor.checkCurrent(relation);
+    }
+
+    /// 55006 if this transaction still writes or checks rows by the table as it is.
+    void checkUnused(Relation table, String command) {
+        var transaction = context.transaction();
+        boolean isWritten = transaction.tables().isBeingWritten(table.oid());
+        boolean isPending =
+                !command.equals(DROP_INDEX) && transaction.deferred().isPendingFor(table.oid());
+        if (isWritten || isPending) {
+            throw new SqlException(
+                    SqlState.OBJECT_IN_USE,
+                    "cannot %s \"%s\" because it %s"
+                            .formatted(
+                                    command,
+                                    table.name(),
+                                    isWritten
+                                            ? "is being used by active queries in this session"
+                                            : "has pending trigger events"));
+        }
     }
 
     void checkChangeable(int oid, String name) {

@@ -85,8 +85,19 @@ final class Drops {
             var relation = ddl.view().relation(oid);
             if (relation != null) {
                 ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+                ddl.checkUnused(relation, command(relation, nodes));
             }
         }
+    }
+
+    private static String command(Relation table, List<Node> nodes) {
+        if (nodes.contains(Dependencies.relation(table.oid(), 0))) {
+            return "DROP TABLE";
+        }
+        return table.indexes().stream()
+                        .anyMatch(index -> nodes.contains(Dependencies.relation(index.oid(), 0)))
+                ? Ddl.DROP_INDEX
+                : "ALTER TABLE";
     }
 
     private @Nullable Relation relationOf(Node node) {

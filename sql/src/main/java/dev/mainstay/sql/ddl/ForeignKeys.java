@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// FOREIGN KEY constraints.
 final class ForeignKeys {
@@ -204,33 +203,42 @@ final class ForeignKeys {
         }
     }
 
-    /// After these columns of the table have got other values: 23503 if a row lacks its parent now.
-    void checkRows(Relation table, List<Integer> changed) {
+    /// A foreign key, and the table that has it.
+    record Owned(int child, Relation.Constraint constraint) {}
+
+    /// The keys that must be checked when these columns of the table have got other values. Locks
+    /// their other tables, which is cheap to give up only before rows are written.
+    List<Owned> lockKeysOver(Relation table, List<Integer> changed) {
+        var found = new ArrayList<Owned>();
         for (var constraint : table.constraints()) {
             var key = constraint.foreign();
-            if (key != null && !Collections.disjoint(constraint.columns(), changed)) {
-                checkRows(table, constraint, ddl.view().relation(key.table()));
+            if (key != null
+                    && (!Collections.disjoint(constraint.columns(), changed)
+                            || refersTo(constraint, table, changed))) {
+                ddl.lock(
+                        Objects.requireNonNull(ddl.view().relation(key.table())),
+                        Ddl.SHARE_ROW_EXCLUSIVE);
+                found.add(new Owned(table.oid(), constraint));
             }
         }
         for (var child : ddl.view().referencing(table.oid())) {
             for (var constraint : child.constraints()) {
-                var key = constraint.foreign();
-                if (key != null
-                        && key.table() == table.oid()
-                        && !Collections.disjoint(key.columns(), changed)) {
-                    checkRows(child, constraint, child);
+                if (child.oid() != table.oid() && refersTo(constraint, table, changed)) {
+                    ddl.lock(child, Ddl.SHARE_ROW_EXCLUSIVE);
+                    found.add(new Owned(child.oid(), constraint));
                 }
             }
         }
+        found.removeIf(key -> !key.constraint.isValidated());
+        return found;
     }
 
-    /// @param other the table that is not the altered one
-    private void checkRows(
-            Relation child, Relation.Constraint constraint, @Nullable Relation other) {
-        ddl.lock(Objects.requireNonNull(other), Ddl.SHARE_ROW_EXCLUSIVE);
-        if (constraint.isValidated()) {
-            ddl.rewrite().check(ddl.work(), child, constraint);
-        }
+    private static boolean refersTo(
+            Relation.Constraint constraint, Relation table, List<Integer> columns) {
+        var key = constraint.foreign();
+        return key != null
+                && key.table() == table.oid()
+                && !Collections.disjoint(key.columns(), columns);
     }
 
     /// After a column of the table has got another type: 42804 if a key has no equality now.

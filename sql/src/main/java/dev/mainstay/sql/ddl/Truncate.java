@@ -37,6 +37,7 @@ final class Truncate {
         for (var table : tables.values()) {
             AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
             ddl.lock(table, Ddl.ACCESS_EXCLUSIVE);
+            ddl.checkUnused(table, "TRUNCATE");
         }
         tables.values().forEach(table -> fire(table, true));
         for (var table : tables.values()) {

@@ -49,12 +49,27 @@ final class CopyCommand {
         if (name == null) {
             return copyOut(query(statement), options, compiled);
         }
-        var table = context.engine().relation(name, context.work());
+        var table =
+                statement.isFrom() ? target(name) : context.engine().relation(name, context.work());
         var columns = columns(statement, table);
         checkForced(options, table, columns);
         return statement.isFrom()
                 ? copyIn(statement, options, table, columns)
                 : copyOut(select(name, table, columns), options, compiled);
+    }
+
+    /// The table that rows go into. It stays as it is while they come.
+    private Relation target(RangeVar name) {
+        while (true) {
+            var table = context.engine().relation(name, context.work());
+            context.block.checkNotStandby("COPY");
+            context.block.checkWritable("COPY FROM");
+            checkTarget(table);
+            if (context.transaction().relyOnTable(table.oid(), table.key().bytes())) {
+                return table;
+            }
+            context.beginStatement(true);
+        }
     }
 
     private static PreparableStmt query(CopyStmt statement) {
@@ -130,9 +145,6 @@ final class CopyCommand {
             CopyOptions options,
             Relation table,
             List<Relation.Column> columns) {
-        context.block.checkNotStandby("COPY");
-        context.block.checkWritable("COPY FROM");
-        checkTarget(table);
         var described = new ArrayList<CopyColumn>();
         var numbers = new ArrayList<Integer>();
         for (var column : columns) {

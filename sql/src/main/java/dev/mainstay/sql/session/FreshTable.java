@@ -27,6 +27,8 @@ final class FreshTable {
         boolean isFree =
                 context.state.isSuperuser()
                         && context.transaction().isolation() == Isolation.READ_COMMITTED
+                        && table.triggers().stream().noneMatch(on -> on.events().indexOf('t') >= 0)
+                        && !context.transaction().deferred().isPendingFor(table.oid())
                         && context.view().referencing(table.oid()).isEmpty()
                         && context.transaction()
                                 .lockTable(

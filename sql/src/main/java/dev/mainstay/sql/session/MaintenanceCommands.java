@@ -96,9 +96,8 @@ final class MaintenanceCommands {
         }
         context.work()
                 .transaction()
-                .setDeferred(
-                        statement.constraints().isEmpty() ? null : constraints,
-                        statement.deferred());
+                .deferred()
+                .set(statement.constraints().isEmpty() ? null : constraints, statement.deferred());
         return Running.done("SET CONSTRAINTS");
     }
 

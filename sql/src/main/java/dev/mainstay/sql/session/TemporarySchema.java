@@ -67,8 +67,9 @@ final class TemporarySchema {
             return;
         }
         context.beginStatement(false);
-        context.env.setQuiet(true);
         try {
+            context.transaction().deferred().set(null, false);
+            context.env.setQuiet(true);
             context.engine().finish(context.work());
         } catch (RuntimeException | Error e) {
             context.block.rollback();

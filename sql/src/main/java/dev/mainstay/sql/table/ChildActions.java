@@ -9,6 +9,7 @@ import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.table.ForeignKeys.Reference;
+import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -26,7 +27,7 @@ final class ChildActions {
     private final ForeignKeys keys;
 
     /// A row that refers to the key.
-    record Child(byte[] key, long revision, @Nullable Object[] row) {}
+    record Child(byte[] key, Row stored, @Nullable Object[] row) {}
 
     ChildActions(Execution execution, ForeignKeys keys) {
         this.execution = execution;
@@ -110,7 +111,7 @@ final class ChildActions {
         for (var child : find(parent, reference, key, Integer.MAX_VALUE)) {
             execution.checkCancelled();
             if (event == 'd') {
-                if (writer.prepare('d', child.key, child.row, null)) {
+                if (prepare(writer, 'd', child, null)) {
                     writer.delete(child.key, child.row);
                 }
                 continue;
@@ -124,7 +125,7 @@ final class ChildActions {
                     row[column - 1] = action == 'n' ? null : defaultOf(reference, column);
                 }
             }
-            if (writer.prepare('u', child.key, child.row, row)) {
+            if (prepare(writer, 'u', child, row)) {
                 writer.complete(row);
                 writer.update(child.key, child.row, row);
             }
@@ -132,6 +133,19 @@ final class ChildActions {
         if (writer.triggers != null) {
             writer.triggers.leave(event);
         }
+    }
+
+    /// The statement may have written the row before it was found, but no trigger since.
+    private boolean prepare(
+            TableWriter writer, char event, Child child, @Nullable Object @Nullable [] now) {
+        if (!writer.prepareChange(event, child.row, now)) {
+            return false;
+        }
+        if (writer.triggers != null
+                && !child.stored.isSame(execution.transaction().getNewest(child.key))) {
+            throw TableWriter.changedByTrigger(event);
+        }
+        return true;
     }
 
     /// A new value of the parent, as an UPDATE would convert it for the child.
@@ -250,7 +264,7 @@ final class ChildActions {
                 transaction.lock(candidate, Strength.UPDATE, Wait.BLOCK);
                 var now = read(layout, candidate);
                 if (now != null && test.test(now.row)) {
-                    transaction.expectRevision(now.key, now.revision);
+                    transaction.expectRevision(now.key, now.stored.revision());
                     found.add(now);
                 } else {
                     gone.add(Key.wrap(candidate));
@@ -299,7 +313,7 @@ final class ChildActions {
         var row = execution.transaction().getNewest(key);
         return row == null
                 ? null
-                : new Child(key, row.revision(), decode(layout, key, row.value(), row.offset()));
+                : new Child(key, row, decode(layout, key, row.value(), row.offset()));
     }
 
     private static @Nullable Object[] decode(

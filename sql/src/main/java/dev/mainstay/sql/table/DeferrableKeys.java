@@ -31,7 +31,8 @@ final class DeferrableKeys {
     /// A row has got these values.
     void written(IndexKeys keys, @Nullable Object[] values) {
         if (keys.isKey(values)) {
-            checks.later(constraint(keys.index()), () -> check(keys, values));
+            // The table may be altered meanwhile: that leaves these entries as they are.
+            checks.later(constraint(keys.index()), 0, () -> check(keys, values));
         }
     }
 

@@ -7,7 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.session.Backend;
-import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.DeferredChecks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,6 +34,7 @@ final class ForeignKeys {
     private final Deque<Runnable> triggers = new ArrayDeque<>();
     private final ParentCheck parents;
     private final ChildActions children;
+    private boolean isWriting;
 
     /// The keys that a table has, and those that refer to it.
     private record Involved(List<Constraint> own, List<Reference> references) {}
@@ -56,7 +57,7 @@ final class ForeignKeys {
 
     /// For tables that the statement does not name.
     TableWriter writer(Relation table) {
-        rely(execution.transaction(), table);
+        beginWriting(table);
         return writers.computeIfAbsent(
                 table.oid(),
                 _ ->
@@ -69,10 +70,16 @@ final class ForeignKeys {
     }
 
     /// Of a table that is about to be written: 40001 if DDL was faster.
-    static void rely(Transaction transaction, Relation table) {
+    void beginWriting(Relation table) {
+        var transaction = execution.transaction();
         var descriptor = CatalogKeys.relation(table.oid()).bytes();
         if (!transaction.relyOnTable(table.oid(), descriptor)) {
             throw changed(table);
+        }
+        transaction.tables().beginWriting(this, table.oid());
+        if (!isWriting) {
+            isWriting = true;
+            execution.onClose(() -> transaction.tables().endWriting(this));
         }
     }
 
@@ -118,7 +125,10 @@ final class ForeignKeys {
         @Nullable Object[] values = values(constraint.columns(), row);
         if (parents.isNeeded(constraint, layout, values)) {
             keep(Objects.requireNonNull(constraint.foreign()).table());
-            later(constraint, () -> parents.check(constraint, layout, values));
+            later(
+                    constraint,
+                    layout.table().oid(),
+                    () -> parents.check(constraint, layout, values));
         }
     }
 
@@ -157,7 +167,10 @@ final class ForeignKeys {
         keep(reference.child.oid());
         char action = now == null ? foreign(reference).onDelete() : foreign(reference).onUpdate();
         if (action == 'a') {
-            later(reference.constraint, () -> children.refuse(parent, reference, key, true));
+            later(
+                    reference.constraint,
+                    parent.table().oid(),
+                    () -> refuseNow(parent, reference, key));
         } else if (action == 'r') {
             due.add(() -> children.refuse(parent, reference, key, false));
         } else {
@@ -166,6 +179,14 @@ final class ForeignKeys {
                 // A child whose default was the key as well still refers to it.
                 due.add(() -> children.refuse(parent, reference, key, true));
             }
+        }
+    }
+
+    /// The transaction may have changed the other table since it owed this.
+    private void refuseNow(TableLayout parent, Reference reference, @Nullable Object[] key) {
+        var child = execution.catalog().relation(reference.child.oid());
+        if (child != null) {
+            children.refuse(parent, new Reference(child, reference.constraint), key, true);
         }
     }
 
@@ -181,7 +202,9 @@ final class ForeignKeys {
 
     /// Whether `child` has a row with these values now.
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
-        return !children.find(new Reference(child, constraint), values, 1).isEmpty();
+        // It may have lost an index.
+        var now = Objects.requireNonNull(execution.catalog().relation(child.oid()));
+        return !children.find(new Reference(now, constraint), values, 1).isEmpty();
     }
 
     static Relation.Foreign foreign(Reference reference) {
@@ -193,11 +216,14 @@ final class ForeignKeys {
     }
 
     /// At the end of the statement, or of the transaction if the constraint is deferred.
-    void later(Constraint constraint, Runnable check) {
+    ///
+    /// @param table see [DeferredChecks#add]
+    void later(Constraint constraint, int table, Runnable check) {
         boolean isDeferred =
                 constraint.isDeferrable()
                         && execution
                                 .transaction()
+                                .deferred()
                                 .isDeferred(constraint.oid(), constraint.isDeferred());
         if (isDeferred) {
             Runnable anew =
@@ -205,7 +231,7 @@ final class ForeignKeys {
                         parents.forget();
                         check.run();
                     };
-            execution.transaction().beforeCommit(constraint.oid(), anew);
+            execution.transaction().deferred().add(constraint.oid(), table, anew);
         } else {
             due.add(check);
         }
@@ -218,6 +244,7 @@ final class ForeignKeys {
             next.run();
         }
         execution.transaction().settleLocks();
+        execution.transaction().tables().endWriting(this);
     }
 
     private @Nullable Runnable next() {
@@ -244,13 +271,16 @@ final class ForeignKeys {
 
     /// Runs a trigger when the statement has written all and its keys are found right, or before
     /// the commit if it is deferred.
-    void afterwards(Relation.Trigger trigger, Runnable call) {
+    void afterwards(Relation table, Relation.Trigger trigger, Runnable call) {
         boolean isDeferred =
                 trigger.isDeferrable()
-                        && execution.transaction().isDeferred(trigger.oid(), trigger.isDeferred());
+                        && execution
+                                .transaction()
+                                .deferred()
+                                .isDeferred(trigger.oid(), trigger.isDeferred());
         if (isDeferred) {
             execution.env().service(Backend.class).checkNotRestricted("fire deferred trigger");
-            execution.transaction().beforeCommit(trigger.oid(), call);
+            execution.transaction().deferred().add(trigger.oid(), table.oid(), call);
         } else {
             triggers.add(call);
         }

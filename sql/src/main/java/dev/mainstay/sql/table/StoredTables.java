@@ -84,11 +84,11 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows modify(Plan.Modify plan, Execution execution) {
-        ForeignKeys.rely(execution.transaction(), plan.table());
         // Steps that write to one table share what is done once a statement.
         var foreignKeys =
                 execution.shared(
                         ForeignKeys.class, ForeignKeys.class, () -> foreignKeys(execution));
+        foreignKeys.beginWriting(plan.table());
         var layout = layout(plan.table(), execution);
         if (plan.table().kind() == 'v') {
             return new ViewRows(plan, foreignKeys, layout, execution);

@@ -273,7 +273,9 @@ final class TableTriggers {
             if (holds(armed, before, old, now, fresh)) {
                 execution.memory().reserve(Footprint.of(old) + Footprint.of(fresh));
                 afterwards.afterwards(
-                        trigger, () -> calls.call(table, trigger, event, old, fresh, changed));
+                        table,
+                        trigger,
+                        () -> calls.call(table, trigger, event, old, fresh, changed));
             }
         }
     }
@@ -305,7 +307,7 @@ final class TableTriggers {
                 var changed = changed(event);
                 Runnable call = () -> calls.call(table, trigger, event, null, null, changed);
                 whole.ends.computeIfAbsent(event, _ -> new ArrayList<>()).add(call);
-                afterwards.afterwards(trigger, call);
+                afterwards.afterwards(table, trigger, call);
             }
         }
     }

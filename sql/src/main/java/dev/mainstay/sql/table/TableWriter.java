@@ -105,9 +105,20 @@ final class TableWriter {
         return triggers == null || triggers.before(event, before, now);
     }
 
-    /// As [#prepare] for a row that is there: 27000 if a trigger has changed it by itself.
+    /// As [#prepare] for a row that is there: 27000 if a trigger or a function of the statement has
+    /// changed it by itself.
     boolean prepare(
             char event, byte[] key, @Nullable Object[] before, @Nullable Object @Nullable [] now) {
+        boolean isWanted = prepareChange(event, before, now);
+        if (isWanted && transaction.hasJustWritten(key)) {
+            throw changedByTrigger(event);
+        }
+        return isWanted;
+    }
+
+    /// The same for whoever looks at the row again by itself.
+    boolean prepareChange(
+            char event, @Nullable Object[] before, @Nullable Object @Nullable [] now) {
         if (triggers == null) {
             return true;
         }
@@ -115,11 +126,7 @@ final class TableWriter {
             // They are computed after the triggers.
             now[generatedColumns[i] - 1] = null;
         }
-        boolean isWanted = triggers.before(event, before, now);
-        if (isWanted && transaction.hasJustWritten(key)) {
-            throw changedByTrigger(event);
-        }
-        return isWanted;
+        return triggers.before(event, before, now);
     }
 
     static SqlException changedByTrigger(char event) {

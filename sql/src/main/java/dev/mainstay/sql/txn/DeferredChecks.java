@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks of constraints that wait for the end of the transaction, and what SET CONSTRAINTS said.
 /// One thread.
-final class DeferredChecks {
+public final class DeferredChecks {
 
     private State now = new State(null, Map.of(), null);
 
@@ -17,14 +17,27 @@ final class DeferredChecks {
     /// found may be gone with it.
     record State(@Nullable Deferred newest, Map<Integer, Boolean> named, @Nullable Boolean all) {}
 
-    record Deferred(int constraint, Runnable check, @Nullable Deferred before) {}
+    record Deferred(int constraint, int table, Runnable check, @Nullable Deferred before) {}
 
-    void add(int constraint, Runnable check) {
-        now = new State(new Deferred(constraint, check, now.newest), now.named, now.all);
+    /// Runs `check` when the transaction is about to commit, or when the constraint becomes
+    /// immediate. Not if a mark before is returned to.
+    ///
+    /// @param table that must not be altered until then; 0 for none
+    public void add(int constraint, int table, Runnable check) {
+        now = new State(new Deferred(constraint, table, check, now.newest), now.named, now.all);
     }
 
     boolean isEmpty() {
         return now.newest == null;
+    }
+
+    public boolean isPendingFor(int table) {
+        for (var next = now.newest; next != null; next = next.before) {
+            if (next.table == table) {
+                return true;
+            }
+        }
+        return false;
     }
 
     State mark() {
@@ -35,13 +48,15 @@ final class DeferredChecks {
         now = mark;
     }
 
-    boolean isDeferred(int constraint, boolean byDefault) {
+    /// Whether SET CONSTRAINTS has deferred this one; `byDefault` if it was not named.
+    public boolean isDeferred(int constraint, boolean byDefault) {
         var all = now.all;
         return now.named.getOrDefault(constraint, all == null ? byDefault : all);
     }
 
-    /// Null names all. What is immediate now runs at once, in order; it may add more.
-    void set(@Nullable Collection<Integer> constraints, boolean isDeferred) {
+    /// SET CONSTRAINTS; null names all. What is immediate now runs at once, in order; it may add
+    /// more.
+    public void set(@Nullable Collection<Integer> constraints, boolean isDeferred) {
         if (constraints == null) {
             now = new State(now.newest, Map.of(), isDeferred);
         } else {
@@ -66,7 +81,7 @@ final class DeferredChecks {
                 }
             }
         }
-        others.forEach(other -> add(other.constraint, other.check));
+        others.forEach(other -> add(other.constraint, other.table, other.check));
     }
 
     /// Oldest first.

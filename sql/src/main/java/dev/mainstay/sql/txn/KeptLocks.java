@@ -4,8 +4,6 @@ import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
-import dev.mainstay.statemachine.mvcc.Records;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -70,7 +68,8 @@ public final class KeptLocks {
         transaction.lockTable(relation, descriptor, ROW_SHARE, Wait.BLOCK);
         var now = replica.record(descriptor);
         var seen = transaction.getCommitted(descriptor);
-        if (now == null || seen == null || !isSame(now, seen.value())) {
+        // A lock alone may give it a new revision.
+        if (seen == null || !seen.isSame(Transaction.Row.of(now))) {
             if (transaction.isolation() != Transaction.Isolation.READ_COMMITTED) {
                 throw Reliance.broken("update");
             }
@@ -79,12 +78,6 @@ public final class KeptLocks {
         tables.put(
                 relation, new Kept(Key.wrap(descriptor), Reliance.revision(now), locks.present()));
         return true;
-    }
-
-    /// A lock alone may give a descriptor a new revision.
-    private static boolean isSame(byte[] one, byte[] other) {
-        int from = Records.SQL_HEADER;
-        return Arrays.equals(one, from, one.length, other, from, other.length);
     }
 
     /// Locks a key against all others. The commit is void if the lock is lost before it.

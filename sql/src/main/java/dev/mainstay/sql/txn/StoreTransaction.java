@@ -6,7 +6,6 @@ import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import java.util.Collection;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -219,9 +218,11 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public Cursor scanNewest(byte[] from, byte @Nullable [] to) {
-        // The cursor keeps the state that it walks.
+        // The cursor keeps the state that it walks, which lacks what is sent ahead meanwhile.
+        var own = fresh.contains(from) ? buffer.copy(from, to) : buffer;
         try (var view = replica.open()) {
-            return merged(view, Integer.MAX_VALUE, from, to, false);
+            var stored = view.records(from, to, false);
+            return new MergedCursor(stored, own, Integer.MAX_VALUE, from, to, false);
         }
     }
 
@@ -422,18 +423,13 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
-    public void beforeCommit(int constraint, Runnable check) {
-        deferred.add(constraint, check);
+    public DeferredChecks deferred() {
+        return deferred;
     }
 
     @Override
-    public boolean isDeferred(int constraint, boolean byDefault) {
-        return deferred.isDeferred(constraint, byDefault);
-    }
-
-    @Override
-    public void setDeferred(@Nullable Collection<Integer> constraints, boolean isDeferred) {
-        deferred.set(constraints, isDeferred);
+    public TablesInUse tables() {
+        return tables;
     }
 
     @Override

@@ -3,12 +3,14 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The tables that one transaction has locked, and whose descriptors its commit relies on. One
 /// thread.
-final class TablesInUse {
+public final class TablesInUse {
 
     private static final int ROW_EXCLUSIVE = 3;
 
@@ -16,6 +18,9 @@ final class TablesInUse {
     private final OwnLocks locks;
     private final Reliance reliance;
     private final Map<Integer, Relied> written = new HashMap<>();
+
+    /// The tables of statements that have not written all yet, and which statements.
+    private final Map<Object, Set<Integer>> running = new HashMap<>();
 
     /// Of tables that were locked for writing, and where.
     private final Map<Key, Holder> descriptors = new HashMap<>();
@@ -50,6 +55,19 @@ final class TablesInUse {
             reliance.renew(Key.wrap(descriptor), relied.revision, now);
             written.put(relation, new Relied(now, relied.place));
         }
+    }
+
+    /// Until [#endWriting] the statement relies on the table as it is, also against its own code.
+    public void beginWriting(Object statement, int relation) {
+        running.computeIfAbsent(statement, _ -> new HashSet<>()).add(relation);
+    }
+
+    public void endWriting(Object statement) {
+        running.remove(statement);
+    }
+
+    public boolean isBeingWritten(int relation) {
+        return running.values().stream().anyMatch(tables -> tables.contains(relation));
     }
 
     boolean isWritten(int relation) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.mvcc.Records;
-import java.util.Collection;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction as the engine uses it. One thread; [#cancel] from any.
@@ -49,6 +49,18 @@ public interface Transaction {
 
     /// One row or entry: `revision` is 0 for this transaction's own write.
     record Row(byte[] value, int offset, long revision) {
+
+        /// Whether both have the same value, whoever wrote it.
+        public boolean isSame(@Nullable Row other) {
+            return other != null
+                    && Arrays.equals(
+                            value,
+                            offset,
+                            value.length,
+                            other.value,
+                            other.offset,
+                            other.value.length);
+        }
 
         static @Nullable Row of(byte @Nullable [] record) {
             return record == null
@@ -184,15 +196,9 @@ public interface Transaction {
     /// The commit fails with 40001 if anything in the range changes from now on.
     void expectUnchanged(byte[] from, byte[] to);
 
-    /// Runs `check` for a deferred constraint when the transaction is about to commit, or when the
-    /// constraint becomes immediate. Not if a mark before is returned to.
-    void beforeCommit(int constraint, Runnable check);
+    DeferredChecks deferred();
 
-    /// Whether SET CONSTRAINTS has deferred this one; `byDefault` if it was not named.
-    boolean isDeferred(int constraint, boolean byDefault);
-
-    /// SET CONSTRAINTS; null names all. Checks that are no longer deferred run now.
-    void setDeferred(@Nullable Collection<Integer> constraints, boolean isDeferred);
+    TablesInUse tables();
 
     /// A mark to which [#rollbackTo] takes writes and expectations back. Marks nest.
     int mark();

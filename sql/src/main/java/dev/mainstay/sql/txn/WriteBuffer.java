@@ -106,6 +106,13 @@ final class WriteBuffer {
         return newest;
     }
 
+    /// What it has of a range now, for reading only.
+    WriteBuffer copy(byte[] from, byte @Nullable [] to) {
+        var copy = new WriteBuffer();
+        copy.newest.putAll(to == null ? newest.tailMap(from) : newest.subMap(from, to));
+        return copy;
+    }
+
     /// Takes a key out that has been stored ahead.
     void remove(byte[] key) {
         for (var written = newest.remove(key); written != null; written = written.before) {

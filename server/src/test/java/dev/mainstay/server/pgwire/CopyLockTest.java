@@ -1,0 +1,53 @@
+package dev.mainstay.server.pgwire;
+
+import static dev.mainstay.server.pgwire.Clients.answer;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+
+/// What COPY does to its table besides writing rows.
+class CopyLockTest {
+
+    @Test
+    void theTable_staysAsItIs_whileTheClientSends() throws IOException, SQLException {
+        try (var server = DevServer.open(0);
+                var loader = Clients.connect(server);
+                var other = Clients.connect(server)) {
+            answer(other, "CREATE TABLE t (a int)");
+            answer(other, "SET lock_timeout = 1");
+
+            var copy = loader.unwrap(PGConnection.class).getCopyAPI().copyIn("COPY t FROM STDIN");
+
+            assertThat(answer(other, "CREATE INDEX ON t (a)")).startsWith("55P03 ");
+            copy.writeToCopy("1\n".getBytes(UTF_8), 0, 2);
+            assertThat(copy.endCopy()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aLargeLoad_firesNoTriggerOfTruncate() throws IOException, SQLException {
+        try (var server = DevServer.open(0);
+                var loader = Clients.connect(server)) {
+            answer(loader, "CREATE TABLE t (a text)");
+            answer(
+                    loader,
+                    "CREATE FUNCTION no() RETURNS trigger LANGUAGE plpgsql AS 'begin raise ''no'';"
+                        + " end'");
+            assertThat(
+                            answer(
+                                    loader,
+                                    "CREATE TRIGGER no BEFORE TRUNCATE ON t EXECUTE FUNCTION no()"))
+                    .isEmpty();
+            var rows = new StringReader(("x".repeat(10_000) + "\n").repeat(500));
+
+            var copies = loader.unwrap(PGConnection.class).getCopyAPI();
+
+            assertThat(copies.copyIn("COPY t FROM STDIN", rows)).isEqualTo(500);
+        }
+    }
+}
