@@ -23,6 +23,7 @@ class SystemCatalogTest {
                     "pg_hba_file_rules",
                     "pg_stat_replication",
                     "pg_stat_wal_receiver",
+                    "pg_replication_slots",
                     "pg_stat_database_conflicts");
 
     private final SampleEnv env = new SampleEnv(SampleCatalog.VIEW, Map.of());
