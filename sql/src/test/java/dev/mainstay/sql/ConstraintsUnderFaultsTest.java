@@ -202,6 +202,19 @@ class ConstraintsUnderFaultsTest {
     }
 
     @Test
+    void aCascade_doesNotPassByAnIndexThatCameMeanwhile() {
+        here.ask(
+                """
+                insert into follower values (1, 1);
+                create function indexing() returns trigger language plpgsql as
+                    'begin create unique index on follower (parent); return old; end';
+                create trigger indexing before delete on parent for each row execute function indexing()
+                """);
+
+        assertThat(here.ask("delete from parent where id = 1")).startsWith("! 40001");
+    }
+
+    @Test
     void aChildThatWasTakenBack_needsNoParent() {
         here.ask("set lock_timeout = 1");
         here.ask("begin; insert into child values (2, 2); savepoint s");

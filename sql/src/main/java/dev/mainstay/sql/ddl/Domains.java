@@ -275,14 +275,10 @@ final class Domains {
     /// Values in tables are not looked at yet.
     private void checkUnused(UserType domain, String what) {
         CatalogView catalog = ddl.view();
+        var users = new RowTypeUsers(ddl, domain.oid());
         for (var relation : catalog.relations()) {
             for (var column : relation.columns()) {
-                boolean isUsed =
-                        !column.isDropped()
-                                && relation.storage() != 0
-                                && (column.type() == domain.oid()
-                                        || column.type() == domain.array());
-                if (isUsed) {
+                if (relation.storage() != 0 && users.isOne(column)) {
                     throw SqlException.unsupported(
                             "ALTER DOMAIN … " + what + " on a domain that tables use");
                 }

@@ -26,11 +26,16 @@ final class RowTypeUsers {
                 continue;
             }
             for (var column : other.columns()) {
-                if (!column.isDropped() && uses(column.type())) {
+                if (isOne(column)) {
                     throw refusal(relation, other.name() + "." + column.name());
                 }
             }
         }
+    }
+
+    /// Whether values of the type, which may be any, lie somewhere within the column's.
+    boolean isOne(Relation.Column column) {
+        return !column.isDropped() && uses(column.type());
     }
 
     private static SqlException refusal(RelationDraft relation, String column) {

@@ -104,7 +104,9 @@ final class Types {
         var old = statement.oldVal();
         if (old != null) {
             var texts = new Rewording(ddl, 0);
+            var missing = new MissingValues(ddl, type.oid());
             ddl.put(withLabels(type, renamed(type, old, statement.newVal())));
+            missing.finish();
             texts.finish();
             return;
         }

@@ -2,6 +2,9 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.Types;
 
 /// Literals.
 final class Constants {
@@ -52,7 +55,11 @@ final class Constants {
         if (type == null) {
             throw new IllegalStateException("no type " + oid);
         }
-        return type.codec().format(value, out.formats);
+        var codec = type.codec();
+        // These carry the types of their parts, whose labels may have changed since.
+        boolean isComposed =
+                (value instanceof PgArray || value instanceof PgRecord) && Types.of(oid) == null;
+        return codec.format(isComposed ? codec.decode(codec.store(value), -1) : value, out.formats);
     }
 
     private static boolean hasLength(Expr.Const constant) {

@@ -139,9 +139,14 @@ final class SequenceStore {
             try {
                 transaction.beginStatement(false);
                 var key = key(counted);
-                var next = move.apply(position(counted, block, transaction.getNewest(key)));
+                var stored = transaction.getNewest(key);
+                var next = move.apply(position(counted, block, stored));
                 long stamp = ThreadLocalRandom.current().nextLong();
-                transaction.expectSeen(key);
+                if (stored == null) {
+                    transaction.expectAbsent(key);
+                } else {
+                    transaction.expectRevision(key, stored.revision());
+                }
                 transaction.put(key, encode(next, stamp));
                 isOver = true;
                 database.commit(transaction);

@@ -58,6 +58,12 @@ final class ForeignKeys {
     /// For tables that the statement does not name.
     TableWriter writer(Relation table) {
         beginWriting(table);
+        // Code within the statement may have written the table first, by a newer descriptor.
+        var descriptor = table.key().bytes();
+        var seen = execution.transaction().get(descriptor);
+        if (seen == null || !seen.isSame(execution.transaction().getNewest(descriptor))) {
+            throw changed(table);
+        }
         return writers.computeIfAbsent(
                 table.oid(),
                 _ ->

@@ -124,6 +124,9 @@ final class ModifiedRows implements Rows {
         if (transaction.hasJustWritten(key)) {
             if (triggers != null) {
                 triggers.checkOwn(key);
+            } else if (transaction.hasCodeWritten(key)) {
+                throw TableWriter.changedByTrigger(
+                        plan.command() == Query.Command.DELETE ? 'd' : 'u');
             }
             return null;
         }

@@ -11,6 +11,8 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Ranges of keys that a transaction has for itself until it commits. When its buffer grows, what
@@ -33,8 +35,8 @@ final class FreshRanges {
     private final Runnable announcement;
     private final List<Range> ranges = new ArrayList<>();
 
-    /// The store with what was sent ahead by earlier commands.
-    private @Nullable ReadView view;
+    /// The store with what was sent ahead before a command, by the first for which it is good.
+    private final NavigableMap<Integer, ReadView> views = new TreeMap<>();
 
     private boolean isStale;
 
@@ -78,26 +80,33 @@ final class FreshRanges {
         return null;
     }
 
-    /// The view in which rows of this range lie that were sent ahead; null if none were.
-    @Nullable ReadView view(byte[] key) {
+    /// The view in which rows of this range lie that were sent ahead before a command; null if none
+    /// were.
+    @Nullable ReadView view(byte[] key, int command) {
         var range = ranges.isEmpty() ? null : find(key);
-        return range == null || !range.isNoted ? null : view;
+        var known = range == null || !range.isNoted ? null : views.floorEntry(command);
+        return known == null ? null : known.getValue();
     }
 
-    /// Whether the present command wrote this row, and it was sent ahead since.
-    boolean hasJustSent(byte[] key) {
-        if (!isStale || !contains(key)) {
+    /// Whether this row was sent ahead since a command began.
+    boolean hasJustSent(byte[] key, int command) {
+        if ((!isStale && views.higherKey(command) == null) || !contains(key)) {
             return false;
         }
+        var view = view(key, command);
         var before = view == null ? null : view.record(key);
         return Reliance.revision(replica.record(key)) != Reliance.revision(before);
     }
 
     /// A command begins: it sees what those before it wrote.
-    void beginCommand() {
+    ///
+    /// @param areOthersOpen whether some of them go on later
+    void beginCommand(int command, boolean areOthersOpen) {
         if (isStale) {
-            close();
-            view = replica.open();
+            if (!areOthersOpen) {
+                close();
+            }
+            views.put(command, replica.open());
             isStale = false;
         }
     }
@@ -191,9 +200,7 @@ final class FreshRanges {
     }
 
     void close() {
-        if (view != null) {
-            view.close();
-            view = null;
-        }
+        views.values().forEach(ReadView::close);
+        views.clear();
     }
 }

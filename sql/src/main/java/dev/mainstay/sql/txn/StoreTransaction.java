@@ -108,7 +108,7 @@ final class StoreTransaction implements Transaction {
         isCancelled = false;
         command++;
         locks.beginStatement();
-        fresh.beginCommand();
+        fresh.beginCommand(command, views.hasOthers());
         if (views.hasBegun() && isolation != Isolation.READ_COMMITTED) {
             views.show(command);
         } else {
@@ -119,7 +119,7 @@ final class StoreTransaction implements Transaction {
     @Override
     public void nextCommand() {
         command++;
-        fresh.beginCommand();
+        fresh.beginCommand(command, views.hasOthers());
         views.show(command);
     }
 
@@ -170,7 +170,7 @@ final class StoreTransaction implements Transaction {
         if (visible != null) {
             return visible.value() == null ? null : new Row(visible.value(), 0, 0);
         }
-        var ahead = fresh.view(key);
+        var ahead = fresh.view(key, now.command());
         if (ahead != null) {
             return Row.of(ahead.record(key));
         }
@@ -204,7 +204,7 @@ final class StoreTransaction implements Transaction {
     @Override
     public Cursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
         var now = seen();
-        var ahead = fresh.view(from);
+        var ahead = fresh.view(from, now.command());
         if (ahead != null) {
             return merged(ahead, now.command(), from, to, isDescending);
         }
@@ -247,7 +247,7 @@ final class StoreTransaction implements Transaction {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION, "cannot write in a read-only transaction");
         }
-        buffer.write(key, value, command);
+        buffer.write(key, value, command, views.depth());
         if (buffer.bytes() > BUFFER_BYTES && buffer.bytes() > nextCheck) {
             shrink();
         }
@@ -383,7 +383,15 @@ final class StoreTransaction implements Transaction {
     @Override
     public boolean hasJustWritten(byte[] key) {
         var own = buffer.get(key);
-        return own != null ? own.command() >= seen().command() : fresh.hasJustSent(key);
+        return own != null
+                ? own.command() >= seen().command()
+                : fresh.hasJustSent(key, seen().command());
+    }
+
+    @Override
+    public boolean hasCodeWritten(byte[] key) {
+        var own = buffer.get(key);
+        return own != null && own.command() >= seen().command() && own.depth() > views.depth();
     }
 
     @Override

@@ -180,6 +180,9 @@ public interface Transaction {
     /// Whether the present command wrote or deleted this key, or code within it.
     boolean hasJustWritten(byte[] key);
 
+    /// Whether it was that code, as far as the row is still in memory.
+    boolean hasCodeWritten(byte[] key);
+
     /// The commit fails with 40001 unless the key's newest version is still that of `revision`, as
     /// [#getNewest] gave it. Own writes need none.
     void expectRevision(byte[] key, long revision);

@@ -110,6 +110,16 @@ final class Views {
         isKept = true;
     }
 
+    /// How many statements wait for code within them.
+    int depth() {
+        return entered;
+    }
+
+    /// Whether any but the present statement may go on later.
+    boolean hasOthers() {
+        return entered > 0 || !kept.isEmpty();
+    }
+
     Snapshot enter() {
         var outer = new Waiting(seen(), isKept);
         entered++;

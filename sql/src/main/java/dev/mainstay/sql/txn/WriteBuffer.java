@@ -31,7 +31,8 @@ final class WriteBuffer {
     private final Growth room = new Growth();
 
     /// @param value null for a deletion
-    record Written(byte @Nullable [] value, int command, @Nullable Written before) {
+    /// @param depth how many statements waited for the code that wrote it
+    record Written(byte @Nullable [] value, int command, int depth, @Nullable Written before) {
 
         /// The version that commands after `command` − 1 see, or null if there is none yet.
         @Nullable Written seenBy(int command) {
@@ -43,8 +44,8 @@ final class WriteBuffer {
         }
     }
 
-    void write(byte[] key, byte @Nullable [] value, int command) {
-        var written = new Written(value, command, newest.get(key));
+    void write(byte[] key, byte @Nullable [] value, int command, int depth) {
+        var written = new Written(value, command, depth, newest.get(key));
         room.add(size(key, written));
         newest.put(key, written);
         order.add(key);

@@ -1,0 +1,58 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.Formats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// Keeps what old rows have in columns that came later while an enum's label changes: the
+/// descriptor has that as text.
+final class MissingValues {
+
+    private final Ddl ddl;
+    private final List<Missing> values = new ArrayList<>();
+
+    /// @param stored as a row would have it, without labels
+    private record Missing(int table, int column, byte[] stored) {}
+
+    MissingValues(Ddl ddl, int type) {
+        this.ddl = ddl;
+        var users = new RowTypeUsers(ddl, type);
+        for (var table : ddl.view().relations()) {
+            for (var column : table.columns()) {
+                var text = column.missing();
+                if (text != null && users.isOne(column)) {
+                    var codec = codec(column);
+                    var stored = codec.store(codec.parse(text, -1, Formats.DEFAULT));
+                    values.add(new Missing(table.oid(), column.number(), stored));
+                }
+            }
+        }
+    }
+
+    private Codec codec(Column column) {
+        return Objects.requireNonNull(ddl.view().type(column.type())).codec();
+    }
+
+    /// Writes them with the labels that hold now.
+    void finish() {
+        for (var value : values) {
+            var table = Objects.requireNonNull(ddl.view().relation(value.table));
+            var column = table.column(value.column);
+            var codec = codec(column);
+            var text = codec.format(codec.decode(value.stored, -1), Formats.DEFAULT);
+            if (!text.equals(column.missing())) {
+                var draft = new RelationDraft(table);
+                draft.change(
+                        column,
+                        changed -> {
+                            changed.missing = text;
+                            return changed;
+                        });
+                ddl.put(draft.build());
+            }
+        }
+    }
+}
