@@ -63,6 +63,7 @@ class DelayedStandbyTest {
         assertThat(rowsAt(699)).isEqualTo("1");
         assertThat(rowsAt(700)).isEqualTo("2");
         assertThat(answer(standby, wait)).isEqualTo("timeout");
+        assertThat(answer(standby, "SELECT ha.staleness()")).isEqualTo("null");
         assertThat(answer(standby, "SELECT pg_is_wal_replay_paused()")).isEqualTo("f");
         assertThat(answer(standby, "SELECT pg_last_wal_receive_lsn() > pg_last_wal_replay_lsn()"))
                 .isEqualTo("t");

@@ -117,7 +117,8 @@ public final class RecoveryFunctions {
 
     private static @Nullable Object staleness(Call call) {
         long millis = cluster(call).stalenessMillis();
-        return millis < 0 ? null : new Interval(0, 0, millis * MILLI);
+        boolean isHeld = call.env().service(Backend.class).heldAt() != null;
+        return millis < 0 || isHeld ? null : new Interval(0, 0, millis * MILLI);
     }
 
     private static void checkMaySwitch(Call call, String function) {
