@@ -37,7 +37,7 @@ class CopyLockTest {
             answer(
                     loader,
                     "CREATE FUNCTION no() RETURNS trigger LANGUAGE plpgsql AS 'begin raise ''no'';"
-                        + " end'");
+                            + " end'");
             assertThat(
                             answer(
                                     loader,

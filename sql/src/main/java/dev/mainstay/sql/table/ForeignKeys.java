@@ -7,7 +7,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.session.Backend;
-import dev.mainstay.sql.txn.DeferredChecks;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -223,7 +222,7 @@ final class ForeignKeys {
 
     /// At the end of the statement, or of the transaction if the constraint is deferred.
     ///
-    /// @param table see [DeferredChecks#add]
+    /// @param table that must not be altered while the check waits; 0 for none
     void later(Constraint constraint, int table, Runnable check) {
         boolean isDeferred =
                 constraint.isDeferrable()

@@ -14,7 +14,7 @@ public final class OldState {
         return new SqlException(SqlState.SNAPSHOT_TOO_OLD, MESSAGE)
                 .withDetail(
                         "The transaction has kept its state beyond ha.max_snapshot_age or"
-                            + " ha.snapshot_space_limit.")
+                                + " ha.snapshot_space_limit.")
                 .withHint("With both at 0 it is kept for ever.");
     }
 }
