@@ -105,9 +105,10 @@ class PortUnificationTest {
     void aServerThatStops_closesItsHttpConnections() throws IOException, InterruptedException {
         try (var idle = rig.connect();
                 var watch = rig.connect()) {
+            // Both speak at once: a first answer can take longer than the server waits for that.
             idle.sendRaw(GET);
-            idle.readUntil(VERSION);
             watch.send("POST /v3/watch", "{\"create_request\":{}}");
+            idle.readUntil(VERSION);
             watch.readUntil("\"created\":true");
             var _ = KVGrpc.newBlockingStub(rig.grpc()).range(RangeRequest.getDefaultInstance());
             rig.server().shutdown();
