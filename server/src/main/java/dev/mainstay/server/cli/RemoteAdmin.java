@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,8 @@ final class RemoteAdmin implements AutoCloseable {
 
     /// What was said last of it in the journal.
     private String waitsFor = "";
+
+    private boolean hasAnswered;
 
     private final ManagedChannel connection;
     private final Channel channel;
@@ -105,15 +108,23 @@ final class RemoteAdmin implements AutoCloseable {
         }
     }
 
-    /// A node that is there but busy is asked again; one that is not there is no use waiting for.
+    /// A node that is there but busy is asked again, and so is one whose connection has broken
+    /// since it answered. One that never was there is no use waiting for.
     private MembersResponse members(int attemptsMax) throws Failure {
         for (int attempt = 1; true; attempt++) {
             try {
-                return stub(ANSWER_SECONDS_MAX).members(MembersRequest.getDefaultInstance());
+                var answer = stub(ANSWER_SECONDS_MAX).members(MembersRequest.getDefaultInstance());
+                hasAnswered = true;
+                return answer;
             } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED
+                var code = e.getStatus().getCode();
+                boolean isBroken = hasAnswered && code == Status.Code.UNAVAILABLE;
+                if ((code != Status.Code.DEADLINE_EXCEEDED && !isBroken)
                         || attempt == attemptsMax) {
                     throw failure(e);
+                }
+                if (isBroken) {
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
                 }
             }
         }

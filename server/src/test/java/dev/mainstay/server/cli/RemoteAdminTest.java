@@ -1,0 +1,52 @@
+package dev.mainstay.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.client.proto.AdminGrpc;
+import dev.mainstay.client.proto.MembersRequest;
+import dev.mainstay.client.proto.MembersResponse;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class RemoteAdminTest {
+
+    /// Answers every other question, beginning with the second.
+    private static final class Fickle extends AdminGrpc.AdminImplBase {
+
+        private final AtomicInteger questions = new AtomicInteger();
+
+        @Override
+        public void members(MembersRequest request, StreamObserver<MembersResponse> answer) {
+            if (questions.incrementAndGet() % 2 == 1) {
+                answer.onError(Status.UNAVAILABLE.withDescription("Network closed").asException());
+            } else {
+                answer.onNext(MembersResponse.newBuilder().setClusterId(7).build());
+                answer.onCompleted();
+            }
+        }
+    }
+
+    @Test
+    void aNodeThatHasAnswered_isAskedAgain_whenTheConnectionBreaks() throws Exception {
+        var server =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .addService(new Fickle())
+                        .build()
+                        .start();
+        try (var remote = new RemoteAdmin("127.0.0.1:" + server.getPort())) {
+            assertThatThrownBy(remote::group).isInstanceOf(Failure.class);
+            assertThat(remote.group()).isEqualTo(7);
+
+            assertThat(remote.group()).isEqualTo(7);
+        } finally {
+            server.shutdownNow().awaitTermination();
+        }
+    }
+}
