@@ -31,7 +31,8 @@ import org.HdrHistogram.Histogram;
 ///
 /// With `--route leader` the writers are spread over all nodes, and only those of the node that
 /// ends may notice anything. With `--clock-minutes N` the nodes' clocks jump before each change of
-/// the leader, so that one is that much slow and one that much fast.
+/// the leader, so that one is that much slow and one that much fast. With `--warmup N` the load
+/// runs for so many seconds before the first change.
 public final class SqlKillLoop {
 
     private static final Map<String, String> OPTIONS =
@@ -46,6 +47,7 @@ public final class SqlKillLoop {
                     Map.entry("p99-millis", "3000"),
                     Map.entry("route", "local"),
                     Map.entry("clock-minutes", "0"),
+                    Map.entry("warmup", "0"),
                     Map.entry("journals", ""));
     private static final int NODES = 3;
     private static final Duration RECOVERY = Duration.ofSeconds(60);
@@ -84,6 +86,7 @@ public final class SqlKillLoop {
             }
             startWriters(cluster);
             startReaders(cluster);
+            Thread.sleep(Duration.ofSeconds(options.number("warmup")));
             try {
                 interruptAll(cluster, clocks);
             } finally {
