@@ -63,6 +63,12 @@ public interface ReplicatedLog extends AutoCloseable {
         return -1;
     }
 
+    /// Whether this member leads, or knows of no leader after itself, and no majority has answered
+    /// it for an election timeout. A hint that spares waiting; cheap.
+    default boolean isCutOff() {
+        return false;
+    }
+
     /// The newest term for which a leader has offered this member its place; 0 if none has.
     default long offeredTerm() {
         return 0;

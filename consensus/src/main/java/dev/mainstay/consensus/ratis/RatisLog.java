@@ -5,6 +5,7 @@ import dev.mainstay.consensus.Feeder;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.GroupCommit;
 import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.Isolation;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
@@ -59,6 +60,7 @@ public final class RatisLog implements ReplicatedLog {
     private final HealthWatch health;
     private final GroupChanges changes;
     private final ElectionTimer elections;
+    private final Isolation isolation;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("log-timer").daemon().factory());
@@ -106,6 +108,8 @@ public final class RatisLog implements ReplicatedLog {
                         plan, listener, proposals, rounds, checkpoints, installs, removal, host);
         this.changes = new GroupChanges(events, timeout, peers::fitness);
         this.elections = new ElectionTimer(() -> current, timer, workers, timeout);
+        this.isolation =
+                new Isolation(events::silentMillis, peers::term, timeout, System::nanoTime);
         this.health =
                 new HealthWatch(
                         () -> current, plan.seams().disk(), plan.settings(), new Remedies());
@@ -148,6 +152,7 @@ public final class RatisLog implements ReplicatedLog {
         groupCommit.start();
         health.start();
         elections.start();
+        isolation.start(this, timer);
         events.watchReplica(timer, workers);
         installs.sweepLater();
     }
@@ -237,6 +242,11 @@ public final class RatisLog implements ReplicatedLog {
     public long leaderSilentMillis() {
         var server = current;
         return server == null ? -1 : server.leaderSilentMillis();
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return isolation.isCutOff();
     }
 
     private Standing stopped() {

@@ -90,6 +90,11 @@ public interface Gateway {
         return false;
     }
 
+    /// See [dev.mainstay.consensus.ReplicatedLog#isCutOff].
+    default boolean isCutOff() {
+        return false;
+    }
+
     /// For whoever compares the members.
     default void setDeviant(boolean isDeviant) {
         throw new UnsupportedOperationException("there is nobody to compare with");

@@ -360,6 +360,11 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
+    public boolean isCutOff() {
+        return parts().dependencies.log.isCutOff();
+    }
+
+    @Override
     public boolean isDeviant() {
         return isDeviant;
     }

@@ -150,7 +150,9 @@ public final class NodeReplica implements Replica {
                                             .formatted(now, recency.staleMillis()))
                     .withHint("The leader is " + leader() + ".");
         }
-        await(ready -> gateway.whenFresh(recency.staleMillis(), deadline(), ready));
+        if (now < 0 || now > recency.staleMillis()) {
+            await(ready -> gateway.whenFresh(recency.staleMillis(), deadline(), ready));
+        }
     }
 
     private String leader() {
@@ -160,10 +162,19 @@ public final class NodeReplica implements Replica {
                 : gateway.membership().find(leader).map(Member::sqlAddress).orElse(leader.name());
     }
 
-    private static void await(Consumer<Consumer<Readiness>> question) {
+    /// Waiting would be in vain, and keep the client from the nodes that serve.
+    private void checkReach() {
+        if (gateway.isCutOff()) {
+            throw unavailable(
+                    "this node was the leader, and no majority of the members answers it");
+        }
+    }
+
+    private void await(Consumer<Consumer<Readiness>> question) {
+        checkReach();
         var ready = new Reply<Readiness>();
         question.accept(ready);
-        switch (take(ready::take)) {
+        switch (take(() -> ready.take(this::checkReach))) {
             case Readiness.Ready _ -> {}
             case Readiness.NoLeader(var reason) -> throw unavailable(reason);
             case Readiness.TooSlow _ -> throw unavailable("this node lags behind its leader");
@@ -322,6 +333,7 @@ public final class NodeReplica implements Replica {
                     return member.get();
                 }
             }
+            checkReach();
             if (deadline - System.nanoTime() < 0) {
                 throw unavailable("no leader is known");
             }
@@ -359,6 +371,7 @@ public final class NodeReplica implements Replica {
 
     @Override
     public Answer commit(Effects effects) {
+        checkReach();
         awaitFormat();
         var id = effects.id();
         var commands = Proposals.of(effects, gateway.since(), this::newId);
@@ -387,6 +400,7 @@ public final class NodeReplica implements Replica {
     @Override
     public @Nullable Answer commitEarly(
             Effects effects, Author author, Consumer<TransactionStatus> over) {
+        checkReach();
         awaitFormat();
         var id = effects.id();
         var commands = Proposals.of(effects, gateway.since(), this::newId);

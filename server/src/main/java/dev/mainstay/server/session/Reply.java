@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// queue for it would cost two locks, and each statement waits at least once.
 final class Reply<T> implements Consumer<T> {
 
+    private static final long CHECK_NANOS = 25_000_000;
+
     private final Thread waiter = Thread.currentThread();
     private volatile @Nullable T value;
 
@@ -24,6 +26,20 @@ final class Reply<T> implements Consumer<T> {
                 throw new InterruptedException();
             }
             LockSupport.park(this);
+            given = value;
+        }
+        return given;
+    }
+
+    /// As [#take()], but `check` may throw now and then while there is no answer.
+    T take(Runnable check) throws InterruptedException {
+        var given = value;
+        while (given == null) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            check.run();
+            LockSupport.parkNanos(this, CHECK_NANOS);
             given = value;
         }
         return given;

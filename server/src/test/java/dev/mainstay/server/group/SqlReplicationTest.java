@@ -439,7 +439,7 @@ class SqlReplicationTest {
     }
 
     @Test
-    void aLeaderThatIsCutOff_knowsNoOutcome_andRefusesStrictReads() throws Exception {
+    void aLeaderThatIsCutOff_knowsNoOutcome_andRefusesStrictReadsAndWrites() throws Exception {
         var unknown = new ArrayList<SqlException>();
         // On a busy machine it may step down before the commit is in its log.
         for (byte number = 10; unknown.isEmpty(); number++) {
@@ -460,9 +460,20 @@ class SqlReplicationTest {
 
             var failure = catchThrowableOfType(SqlException.class, () -> replica.commit(effects));
 
-            assertFails(
-                    SqlState.CANNOT_CONNECT_NOW,
-                    () -> replica(old, Duration.ofMillis(100)).open(Recency.STRICT));
+            // Their patience is an hour.
+            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.open(Recency.STRICT));
+            var later =
+                    new Replica.Effects(
+                            new TxnId(0, replica.newId()),
+                            0,
+                            0,
+                            writes,
+                            List.of(),
+                            List.of(),
+                            null,
+                            0);
+            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.commit(later));
+            replica.open().close();
             if (failure.state() != SqlState.CANNOT_CONNECT_NOW) {
                 assertThat(failure.state()).isEqualTo(SqlState.TRANSACTION_RESOLUTION_UNKNOWN);
                 assertThat(failure.fields().detail()).contains(" " + id.low() + " ");
