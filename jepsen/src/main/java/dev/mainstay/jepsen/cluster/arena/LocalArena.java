@@ -190,6 +190,11 @@ public final class LocalArena implements Arena {
         return places.get(node).clientAddress();
     }
 
+    /// As [#endpoint], for SQL.
+    public String sqlEndpoint(int node) {
+        return places.get(node).sqlAddress();
+    }
+
     @Override
     public Optional<Integer> leader() {
         var standings = Operator.standings(places.stream().map(Place::clientAddress).toList());

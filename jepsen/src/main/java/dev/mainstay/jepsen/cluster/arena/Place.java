@@ -58,6 +58,10 @@ final class Place {
         return wiring.clientHost(number) + ":" + ports.grpc(number);
     }
 
+    String sqlAddress() {
+        return wiring.clientHost(number) + ":" + ports.sql(number);
+    }
+
     /// As other nodes know it.
     String peerAddress() {
         return name() + ":" + ports.grpc(number);
