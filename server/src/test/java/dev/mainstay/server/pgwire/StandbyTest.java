@@ -332,12 +332,37 @@ class StandbyTest {
             throws Exception {
         try (var client = new RawClient(server.port(), "postgres")) {
             replica.setStandby(true);
-            assertThat(client.run("Q select 1")).endsWith(" in_hot_standby=on Ready(I)");
+            assertThat(client.run("Q select 1"))
+                    .endsWith(" in_hot_standby=on transaction_read_only=on Ready(I)");
 
             replica.setStandby(false);
             server.announceRole();
             assertThat(client.next()).isEqualTo("in_hot_standby=off");
+            assertThat(client.next()).isEqualTo("transaction_read_only=off");
         }
+    }
+
+    @Test
+    void m4_pgjdbcHearsWhetherItsNextTransactionMayWrite_onlyWhenTheRoleChanges() throws Exception {
+        var driver = session.unwrap(PGConnection.class);
+        answer("BEGIN READ ONLY");
+        assertThat(driver.getParameterStatus("transaction_read_only")).isNull();
+
+        replica.setStandby(true);
+        answer("SELECT 1");
+        assertThat(driver.getParameterStatus("transaction_read_only")).isEqualTo("on");
+
+        replica.setStandby(false);
+        assertThat(answer("SHOW transaction_read_only")).isEqualTo("on");
+        assertThat(driver.getParameterStatus("transaction_read_only")).isEqualTo("off");
+
+        answer("COMMIT");
+        replica.setStandby(true);
+        answer("SET default_transaction_read_only = on");
+        replica.setStandby(false);
+        answer("SELECT 1");
+        assertThat(driver.getParameterStatus("in_hot_standby")).isEqualTo("off");
+        assertThat(driver.getParameterStatus("transaction_read_only")).isEqualTo("on");
     }
 
     @Test
@@ -590,8 +615,10 @@ class StandbyTest {
                 server.announceRole();
 
                 var last = ended.next();
-                assertThat(last.startsWith("in_hot_standby") ? ended.next() : last)
-                        .contains("57P01");
+                while (last.matches("(in_hot_standby|transaction_read_only)=on")) {
+                    last = ended.next();
+                }
+                assertThat(last).contains("57P01");
                 for (var kept : List.of(session, routed, late)) {
                     assertThat(Clients.answer(kept, "SHOW hot_standby")).isEqualTo("on");
                 }

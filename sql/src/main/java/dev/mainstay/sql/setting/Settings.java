@@ -385,11 +385,17 @@ public final class Settings {
 
     /// Tells reported parameters that changed since the last time; at first all of them.
     public void report(BiConsumer<String, String> client) {
-        var role = session.computed("in_hot_standby");
-        if (changes != reportedChanges || !Objects.equals(role, reported.get("in_hot_standby"))) {
+        var role = reported.get("in_hot_standby");
+        if (changes != reportedChanges
+                || !Objects.equals(role, session.computed("in_hot_standby"))) {
             reportedChanges = changes;
             reportsCommits = isOn("ha.report_commit_lsn");
             SettingList.REPORTED.forEach(name -> report(name, client));
+            if (role != null && !role.equals(reported.get("in_hot_standby"))) {
+                // PostgreSQL never reports it, so only here: as the next transaction will have it.
+                boolean isReadOnly = role.equals("off") || isOn("default_transaction_read_only");
+                client.accept("transaction_read_only", isReadOnly ? "on" : "off");
+            }
         }
         if (reportsCommits) {
             report("ha.last_commit_lsn", client);
