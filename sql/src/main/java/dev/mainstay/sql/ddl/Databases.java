@@ -21,6 +21,19 @@ final class Databases {
         return BuiltIn.DATABASE;
     }
 
+    /// PostgreSQL renames no database from a session in it, and there is no other to be in.
+    static void refuseRename(Ddl ddl, String old, String name) {
+        var _ = get(old);
+        ddl.permissions().checkDatabaseOwner();
+        ddl.permissions().checkRenameDatabase();
+        if (name.equals(old)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_DATABASE, "database \"" + name + "\" already exists");
+        }
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
+    }
+
     /// The value of SET as one text.
     static String value(VariableSetStmt set) {
         var name = String.valueOf(set.name());

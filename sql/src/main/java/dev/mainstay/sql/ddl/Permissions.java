@@ -107,6 +107,12 @@ final class Permissions {
         }
     }
 
+    void checkRenameDatabase() {
+        if (!user.isSuperuser() && !user.createsDatabases()) {
+            throw denied("permission denied to rename database");
+        }
+    }
+
     void checkDatabaseOwner() {
         if (!isMemberOf(BuiltIn.SUPERUSER)) {
             throw denied("must be owner of database " + BuiltIn.DATABASE_NAME);

@@ -48,7 +48,7 @@ final class Renames {
             case TRIGGER -> trigger(statement);
             case FUNCTION, PROCEDURE, ROUTINE ->
                     new MovedRoutine(ddl).rename(statement.renameType(), object(statement), name);
-            case DATABASE -> throw SqlException.unsupported("ALTER DATABASE … RENAME");
+            case DATABASE -> Databases.refuseRename(ddl, name(statement), name);
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE -> relation(statement);
             default ->
                     throw SqlException.unsupported(
