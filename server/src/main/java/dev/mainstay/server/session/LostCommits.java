@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The commits that changes of leaders took, in replicated settings `lost.<time>.<number>`: the
@@ -23,7 +22,6 @@ final class LostCommits {
     private static final int REVISION_BYTES = 8;
     private static final int PART_BYTES = 200_000;
     private static final int PARTS_MAX = 100;
-    private static final long KEPT_MICROS = TimeUnit.DAYS.toMicros(30);
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
     private LostCommits() {}
@@ -74,7 +72,7 @@ final class LostCommits {
         var old = new ArrayList<PutSetting>();
         try (var view = gateway.store().openReadView()) {
             var stored = view.settings(PREFIX);
-            var first = name(micros() - KEPT_MICROS);
+            var first = name(micros() - LostCommit.KEPT_MICROS);
             for (int i = 0; i < stored.size(); i++) {
                 var name = stored.get(i).name();
                 if (i < stored.size() - PARTS_MAX || name.compareTo(first) < 0) {

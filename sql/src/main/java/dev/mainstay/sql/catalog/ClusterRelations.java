@@ -160,7 +160,8 @@ final class ClusterRelations {
                         moment("detected"),
                         moment("elected"),
                         moment("first_commit"),
-                        new Shown("unavailable", Oids.INTERVAL)),
+                        new Shown("unavailable", Oids.INTERVAL),
+                        new Shown("lost_off_commits", Oids.INT8)),
                 relation(
                         5,
                         "commit_latency",

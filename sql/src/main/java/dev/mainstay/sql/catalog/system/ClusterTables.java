@@ -213,20 +213,13 @@ final class ClusterTables {
 
     private static void slots(Request request) {
         for (var slot : request.env().service(ReplicationSlots.class).all()) {
-            request.add(
-                    new Cells(15)
-                            .text(slot.name())
-                            .nulls(1)
-                            .text("physical")
-                            .nulls(2)
-                            .flag(false)
-                            .flag(false)
-                            .nulls(3)
-                            .value(slot.lsn())
-                            .nulls(1)
-                            .text(slot.status())
-                            .value(SlotFunctions.safeBytes(request.env(), slot))
-                            .flag(false));
+            var cells = new Cells(15);
+            var fields = SlotFunctions.fields(request.env(), slot);
+            for (int i = 0; i < fields.length; i++) {
+                // The view has the database's name behind its number.
+                cells.value(fields[i]).nulls(i == SlotFunctions.DATABASE_FIELD ? 1 : 0);
+            }
+            request.add(cells);
         }
     }
 
@@ -371,13 +364,16 @@ final class ClusterTables {
     }
 
     private static void failovers(Request request) {
-        for (var event : cluster(request).events()) {
+        var cluster = cluster(request);
+        var events = cluster.events();
+        var losses = new FailoverLosses(events, cluster.lostCommits(), cluster::nodes, now());
+        for (var event : events) {
             var change = event.change();
             if (change != null) {
                 boolean isKnown = change.heardMicros() != 0 && change.committedMicros() != 0;
                 long gap = change.committedMicros() - change.heardMicros();
                 request.add(
-                        new Cells(9)
+                        new Cells(10)
                                 .int8(event.term())
                                 .text(event.member())
                                 .text(change.previous().isEmpty() ? null : change.previous())
@@ -386,7 +382,8 @@ final class ClusterTables {
                                 .value(moment(change.detectedMicros()))
                                 .int8(event.micros())
                                 .value(moment(change.committedMicros()))
-                                .value(isKnown ? new Interval(0, 0, gap) : null));
+                                .value(isKnown ? new Interval(0, 0, gap) : null)
+                                .value(losses.before(event)));
             }
         }
     }

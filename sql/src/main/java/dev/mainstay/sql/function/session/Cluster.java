@@ -184,7 +184,11 @@ public interface Cluster {
             long committedMicros,
             long noticedMicros,
             boolean isCertain,
-            List<Change> changes) {}
+            List<Change> changes) {
+
+        /// After so long one may be forgotten.
+        public static final long KEPT_MICROS = Duration.ofDays(30).toSeconds() * 1_000_000;
+    }
 
     /// @param row as it was written, or for a deleted one as this node has it still; null if it has
     ///   none

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's functions of physical replication slots.
 public final class SlotFunctions {
 
+    /// Where [#fields] has `datoid`.
+    public static final int DATABASE_FIELD = 3;
+
     private static final Pattern NAME = Pattern.compile("[a-z0-9_]*");
     private static final int MEGABYTE_BITS = 20;
 
@@ -108,7 +111,7 @@ public final class SlotFunctions {
     }
 
     /// How much may be written until the slot is given up; null if that is not limited.
-    public static @Nullable Long safeBytes(Env env, ReplicationSlots.Shown slot) {
+    private static @Nullable Long safeBytes(Env env, ReplicationSlots.Shown slot) {
         long megabytes = number(env, "max_slot_wal_keep_size");
         var lsn = slot.lsn();
         return megabytes < 0 || lsn == null
@@ -117,6 +120,26 @@ public final class SlotFunctions {
                         (lsn
                                 + (megabytes << MEGABYTE_BITS)
                                 - env.service(Cluster.class).position().lsn());
+    }
+
+    /// A row of `pg_get_replication_slots()`.
+    public static @Nullable Object[] fields(Env env, ReplicationSlots.Shown slot) {
+        return new @Nullable Object[] {
+            slot.name(),
+            null,
+            "physical",
+            null,
+            false,
+            false,
+            null,
+            null,
+            null,
+            slot.lsn(),
+            null,
+            slot.status(),
+            safeBytes(env, slot),
+            false
+        };
     }
 
     private static Iterator<@Nullable Object> list(Call call) {
@@ -138,23 +161,7 @@ public final class SlotFunctions {
                         Oids.BOOL);
         var rows = new ArrayList<@Nullable Object>();
         for (var slot : call.env().service(ReplicationSlots.class).all()) {
-            @Nullable Object[] fields = {
-                slot.name(),
-                null,
-                "physical",
-                null,
-                false,
-                false,
-                null,
-                null,
-                null,
-                slot.lsn(),
-                null,
-                slot.status(),
-                safeBytes(call.env(), slot),
-                false
-            };
-            rows.add(new PgRecord(Oids.RECORD, types, fields));
+            rows.add(new PgRecord(Oids.RECORD, types, fields(call.env(), slot)));
         }
         return rows.iterator();
     }
