@@ -6,6 +6,7 @@ import dev.mainstay.consensus.Lost.Unknown;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -77,6 +78,9 @@ public final class GroupCommit implements AutoCloseable {
         /// The entry has its place in the log. Only a change of leader can still lose it.
         default void placed() {}
 
+        /// A majority has the entry, and all before it are applied: it is next.
+        default void committed() {}
+
         void applied();
 
         void lost(Lost lost);
@@ -92,12 +96,14 @@ public final class GroupCommit implements AutoCloseable {
             int batchMax) {}
 
     /// @param placed null if nobody wants to hear it
+    /// @param since when it was proposed, by [System#nanoTime]
     private record Waiting(
             long term,
             Footprint footprint,
             byte[] command,
             @Nullable Runnable placed,
-            Consumer<Lost> lost) {}
+            Consumer<Lost> lost,
+            long since) {}
 
     private final Appender appender;
     private final LongSupplier micros;
@@ -105,6 +111,8 @@ public final class GroupCommit implements AutoCloseable {
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
     private final LongAdder entries = new LongAdder();
     private final LongAdder commands = new LongAdder();
+    private final RecentTimes appendTimes = new RecentTimes();
+    private final RecentTimes quorumTimes = new RecentTimes();
     private final Thread thread;
 
     /// Written by the proposer's thread, read by whoever counts.
@@ -138,19 +146,19 @@ public final class GroupCommit implements AutoCloseable {
 
     /// See [ReplicatedLog#propose].
     public void propose(byte[] command, Footprint footprint, Consumer<Lost> lost) {
-        enqueue(new Waiting(ANY_TERM, footprint, command, null, lost));
+        enqueue(new Waiting(ANY_TERM, footprint, command, null, lost, System.nanoTime()));
     }
 
     /// See [ReplicatedLog#proposeEarly].
     public void proposeEarly(
             byte[] command, Footprint footprint, Runnable placed, Consumer<Lost> lost) {
-        enqueue(new Waiting(ANY_TERM, footprint, command, placed, lost));
+        enqueue(new Waiting(ANY_TERM, footprint, command, placed, lost, System.nanoTime()));
     }
 
     /// See [ReplicatedLog#proposeIn]. The term is compared here and before the entry is built; a
     /// change after that is for the command itself to notice when it is applied.
     public void proposeIn(long term, byte[] command, Footprint footprint, Consumer<Lost> lost) {
-        enqueue(new Waiting(term, footprint, command, null, lost));
+        enqueue(new Waiting(term, footprint, command, null, lost, System.nanoTime()));
     }
 
     private void enqueue(Waiting waiting) {
@@ -281,7 +289,7 @@ public final class GroupCommit implements AutoCloseable {
             window.release();
             return;
         }
-        var flying = new InFlight(batch);
+        var flying = new InFlight(batch, drained.getFirst().since);
         inFlight.add(flying);
         entries.increment();
         commands.add(batch.size());
@@ -377,6 +385,13 @@ public final class GroupCommit implements AutoCloseable {
         }
     }
 
+    /// Adds how long entries took: `proposals.append` from the proposal of their oldest command to
+    /// [Fate#placed], `proposals.quorum` from there to [Fate#committed].
+    public void collectTimes(Map<String, Double> into) {
+        appendTimes.collect("proposals.append", into);
+        quorumTimes.collect("proposals.quorum", into);
+    }
+
     /// One entry on its way.
     private final class InFlight implements Fate {
 
@@ -386,13 +401,25 @@ public final class GroupCommit implements AutoCloseable {
         /// Volatile: whatever thread appends it sets it.
         private volatile boolean isPlaced;
 
-        InFlight(List<Waiting> batch) {
+        /// When its present step began. Volatile: whatever thread appends it sets it.
+        private volatile long since;
+
+        InFlight(List<Waiting> batch, long since) {
             this.batch = batch;
+            this.since = since;
         }
 
         @Override
         public void placed() {
+            long now = System.nanoTime();
+            appendTimes.add(now - since);
+            since = now;
             isPlaced = true;
+        }
+
+        @Override
+        public void committed() {
+            quorumTimes.add(System.nanoTime() - since);
         }
 
         @Override

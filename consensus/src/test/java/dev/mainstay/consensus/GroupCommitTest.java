@@ -7,6 +7,7 @@ import dev.mainstay.consensus.Lost.Refused;
 import dev.mainstay.consensus.Lost.Unknown;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -77,6 +78,21 @@ class GroupCommitTest {
 
     private void propose(int bytes) {
         commit.propose(new byte[bytes], Footprint.GROWS, lost::add);
+    }
+
+    @Test
+    void anEntryIsTimed_forTheStepsThatItHasPassed() throws Exception {
+        propose(1);
+        appender.next().fate().lost(new Refused(Reason.NOT_LEADER, null));
+        propose(1);
+        appender.next().fate().committed();
+
+        var times = new HashMap<String, Double>();
+        commit.collectTimes(times);
+
+        assertThat(times)
+                .containsEntry("proposals.append.count", 2.0)
+                .containsEntry("proposals.quorum.count", 1.0);
     }
 
     @Test

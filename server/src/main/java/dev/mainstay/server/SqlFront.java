@@ -58,6 +58,7 @@ final class SqlFront implements AutoCloseable {
     /// Nobody writes meanwhile.
     private static final Duration HOLD_BACK = Duration.ofMillis(700);
 
+    private final Gateway gateway;
     private final FormatGate formats;
     private final Promises promises;
     private final StoreDatabase database;
@@ -73,6 +74,7 @@ final class SqlFront implements AutoCloseable {
     private long term;
 
     private SqlFront(
+            Gateway gateway,
             FormatGate formats,
             Promises promises,
             StoreDatabase database,
@@ -83,6 +85,7 @@ final class SqlFront implements AutoCloseable {
             PgPort port,
             Vacancy vacancy,
             @Nullable HostFile rules) {
+        this.gateway = gateway;
         this.vacancy = vacancy;
         this.formats = formats;
         this.promises = promises;
@@ -162,6 +165,7 @@ final class SqlFront implements AutoCloseable {
                 new Vacancy(gateway::standing, ties.silentMillis, config.raft().electionTimeout());
         port.openAfter(replica::admit, vacancy::await);
         return new SqlFront(
+                gateway,
                 formats,
                 promises,
                 database,
@@ -263,6 +267,7 @@ final class SqlFront implements AutoCloseable {
             long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
             database.replay().delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
             sessions.oversee();
+            gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
         } catch (SqlException e) {
             LOG.debug("sessions are looked after later", e);
         }

@@ -46,6 +46,9 @@ final class ApplyBridge extends BaseStateMachine {
         /// The request with this number has its place in the log now.
         void appended(RaftClientRequest request);
 
+        /// The same request's entry is committed, and is applied next. Apply thread, no lock.
+        void committed(RaftClientRequest request);
+
         /// The same request's entry was applied. Apply thread, no lock.
         void applied(RaftClientRequest request);
 
@@ -149,8 +152,11 @@ final class ApplyBridge extends BaseStateMachine {
         // entry as applied and goes on to the next one (StateMachineUpdater.applyLog), so this
         // member would diverge in silence. A throw from here stops the group instead.
         var log = Objects.requireNonNull(transaction.getLogEntry(), "an entry without its bytes");
-        apply(log);
         var request = transaction.getClientRequest();
+        if (request != null) {
+            events.committed(request);
+        }
+        apply(log);
         if (request != null) {
             events.applied(request);
         }

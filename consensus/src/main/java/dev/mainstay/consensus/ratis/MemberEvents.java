@@ -139,6 +139,11 @@ final class MemberEvents
     }
 
     @Override
+    public void committed(RaftClientRequest request) {
+        proposals.committed(request);
+    }
+
+    @Override
     public void applied(RaftClientRequest request) {
         proposals.applied(request);
     }

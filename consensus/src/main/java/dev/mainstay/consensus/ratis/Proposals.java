@@ -119,6 +119,14 @@ final class Proposals implements GroupCommit.Appender {
         }
     }
 
+    /// See [ApplyBridge.Events#committed].
+    void committed(RaftClientRequest request) {
+        var proposal = pending.get(request.getCallId());
+        if (proposal != null) {
+            proposal.fate.committed();
+        }
+    }
+
     /// See [ApplyBridge.Events#applied]. Ratis' own word for it may never come: its leader cannot
     /// answer what is applied while it steps down.
     void applied(RaftClientRequest request) {

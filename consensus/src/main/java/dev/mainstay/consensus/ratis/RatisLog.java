@@ -332,6 +332,7 @@ public final class RatisLog implements ReplicatedLog {
         gauges.put("proposals.entries", (double) proposed.entries());
         gauges.put("proposals.commands", (double) proposed.commands());
         gauges.put("proposals.batch.max", (double) proposed.batchMax());
+        groupCommit.collectTimes(gauges);
         var read = rounds.counts();
         gauges.put("readindex.rounds", (double) read.rounds());
         gauges.put("readindex.reads", (double) read.reads());

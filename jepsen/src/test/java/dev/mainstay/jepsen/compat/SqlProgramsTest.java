@@ -7,12 +7,16 @@ import dev.mainstay.jepsen.cluster.Command;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -108,6 +112,46 @@ class SqlProgramsTest {
         var answered = node(program, port);
         assertThat(answered.err()).isEmpty();
         assertThat(answered.out()).isEqualTo(expected.out());
+    }
+
+    @Test
+    void aMonitor_findsEachStepOfACommit_andExtraSyncOnlyForThoseThatAsk() throws SQLException {
+        var steps = "select step from ha.commit_latency where mean > '0' and p99 <= max";
+        var waits =
+                "select coalesce(sum(count), 0) from ha.commit_latency where step = 'extra_sync'";
+        try (var session = Queries.connect(port, "")) {
+            long before = Long.parseLong(Queries.rows(session, waits).getFirst());
+
+            Queries.rows(session, "create role passing");
+            Queries.rows(session, "set synchronous_commit = remote_apply");
+            Queries.rows(session, "drop role passing");
+
+            assertThat(Queries.rows(session, waits)).containsExactly(Long.toString(before + 1));
+            assertThat(Queries.rows(session, steps))
+                    .containsSubsequence("append", "quorum", "apply", "commit", "extra_sync");
+        }
+    }
+
+    @Test
+    void aMonitor_findsTheLimitOfWritesInFlight_asItWasSet() throws SQLException {
+        var node = mainstay;
+        assumeTrue(node != null, "left out: the HTTP port is not known");
+        assertThat(Queries.rows(port, "show ha.max_inflight_bytes")).containsExactly("64MB");
+        Queries.rows(port, "alter system set ha.max_inflight_bytes = '16MB'");
+        try {
+            var metrics =
+                    URI.create(
+                            "http://127.0.0.1:%d/metrics"
+                                    .formatted(Objects.requireNonNull(node).httpPort(0)));
+            Queries.eventually(() -> {
+                try (var page = metrics.toURL().openStream()) {
+                    assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+                            .containsPattern("gateway_inflight_bytes_max 1[.]?6777216");
+                }
+            });
+        } finally {
+            Queries.rows(port, "alter system reset ha.max_inflight_bytes");
+        }
     }
 
     private static String psql(int port, String file) throws IOException {

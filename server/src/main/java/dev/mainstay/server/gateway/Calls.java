@@ -49,12 +49,14 @@ final class Calls implements Awaited {
 
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
     private static final int CALLS_MAX = 100_000;
-    private static final long COMMAND_BYTES_MAX = 64L << 20;
 
     private final ConcurrentHashMap<TxnId, Call> byId = new ConcurrentHashMap<>();
 
     /// Of all commands in `byId`: with no leader they gather, and memory is small.
     private final AtomicLong commandBytes = new AtomicLong();
+
+    /// `ha.max_inflight_bytes`. Volatile: written by whoever looks at the settings.
+    private volatile long commandBytesMax = 64L << 20;
 
     private final ConcurrentLinkedQueue<Call> parked = new ConcurrentLinkedQueue<>();
     private final Executor eventLoop;
@@ -70,6 +72,18 @@ final class Calls implements Awaited {
         route = newRoute;
     }
 
+    void limitBytes(long most) {
+        commandBytesMax = most;
+    }
+
+    long bytesMax() {
+        return commandBytesMax;
+    }
+
+    long bytes() {
+        return commandBytes.get();
+    }
+
     void start(Command command, long deadline, Consumer<Outcome> done) {
         start(command, deadline, null, done);
     }
@@ -79,7 +93,7 @@ final class Calls implements Awaited {
         var id = command.id();
         boolean hasAnswers = command instanceof Command.KvTxn;
         var bytes = CommandCodec.encode(command);
-        if (byId.size() >= CALLS_MAX || commandBytes.get() + bytes.length > COMMAND_BYTES_MAX) {
+        if (byId.size() >= CALLS_MAX || commandBytes.get() + bytes.length > commandBytesMax) {
             refuse(done);
             return;
         }

@@ -1,6 +1,7 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.Standing;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
@@ -32,6 +33,9 @@ public interface Gateway {
             Command command, long deadline, Runnable placed, Consumer<Outcome> done) {
         write(command, deadline, done);
     }
+
+    /// Writes are refused at once if those that wait here would take more than this with them.
+    default void limitInflightBytes(long most) {}
 
     /// If this member leads, has the others read what `command` will walk over, see [ReadAhead].
     /// Runs `done` when they have, or `atMost` has passed; any thread.
@@ -93,6 +97,11 @@ public interface Gateway {
     /// For whoever compares the members.
     default void setDeviant(boolean isDeviant) {
         throw new UnsupportedOperationException("there is nobody to compare with");
+    }
+
+    /// See [dev.mainstay.server.group.GroupStateMachine#applyTimes].
+    default RecentTimes applyTimes() {
+        return new RecentTimes();
     }
 
     /// The one thread that answers gRPC calls. Nothing on it may block.

@@ -7,6 +7,7 @@ import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Pulse;
+import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Standing;
 import dev.mainstay.server.group.Awaited;
@@ -379,6 +380,16 @@ public final class GroupGateway implements Gateway {
         return threads.storage;
     }
 
+    @Override
+    public RecentTimes applyTimes() {
+        return parts().dependencies.machine.applyTimes();
+    }
+
+    @Override
+    public void limitInflightBytes(long most) {
+        calls.limitBytes(most);
+    }
+
     /// Commands whose clients wait.
     public int waitingCalls() {
         return calls.size();
@@ -389,6 +400,10 @@ public final class GroupGateway implements Gateway {
         return Map.of(
                 "waiting_calls",
                 (long) calls.size(),
+                "inflight_bytes",
+                calls.bytes(),
+                "inflight_bytes_max",
+                calls.bytesMax(),
                 "staleness_millis",
                 parts().reads.provenStalenessMillis(),
                 "leads",

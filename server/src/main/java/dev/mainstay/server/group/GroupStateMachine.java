@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Entry;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Verdict;
@@ -39,6 +40,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     private final Consumer<Runnable> later;
     private final LogHolds holds;
     private final long firstMicros;
+    private final RecentTimes applyTimes = new RecentTimes();
 
     /// Volatile: replaced by the apply thread, read by all.
     private volatile Store store;
@@ -85,6 +87,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         return applied;
     }
 
+    /// How long the store took to check and to write each entry.
+    public RecentTimes applyTimes() {
+        return applyTimes;
+    }
+
     @Override
     public void apply(Entry entry) {
         var at = entry.at();
@@ -92,6 +99,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         if (index <= applied.get()) {
             return;
         }
+        long begin = System.nanoTime();
         var results =
                 store.apply(
                         index,
@@ -99,6 +107,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
                         entry.leaderMicros(),
                         entry.commands(),
                         awaited::isAwaited);
+        applyTimes.add(System.nanoTime() - begin);
         awaited.applied(at, results, applied.advance(index));
         collectGarbage(
                 results.size() == 1

@@ -313,7 +313,7 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public List<Step> commitSteps() {
-        return vitals.commitSteps();
+        return vitals.commitSteps(gateway.applyTimes());
     }
 
     @Override

@@ -298,6 +298,11 @@ public final class NodeReplica implements Replica {
         return this.copies.await(copies, goesOn);
     }
 
+    @Override
+    public void waitedForCopies(long nanos) {
+        times.extraSync.add(nanos);
+    }
+
     /// How far this member is, for others whose commits wait for it.
     public Progress progress(long flushed, long applied) {
         var reached = MemberCopies.own(gateway, flushed, applied);
@@ -367,7 +372,7 @@ public final class NodeReplica implements Replica {
         var decided = new Reply<Outcome>();
         gateway.write(commands.getLast(), deadline(effects), decided);
         var outcome = last(decided, id);
-        times.add(System.nanoTime() - begin);
+        times.commit.add(System.nanoTime() - begin);
         return answer(id, outcome);
     }
 

@@ -1,5 +1,6 @@
 package dev.mainstay.server.session;
 
+import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.sql.function.session.Cluster.LogFile;
 import dev.mainstay.sql.function.session.Cluster.Step;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,20 +24,28 @@ public record Vitals(Supplier<Map<String, Double>> gauges, Path files, CommitTim
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
     private static final double MICROS = 1e6;
 
-    /// Steps in this node's log by the gauges that measure them, in the order in which a commit
-    /// goes through them.
+    /// Steps by the gauges that measure them, in the order of a commit. `queue`, `write` and `sync`
+    /// are this node's own part of `quorum`; `commit` spans all before it.
     private static final Map<String, String> STEPS = steps();
 
     private static Map<String, String> steps() {
         var steps = new LinkedHashMap<String, String>();
+        steps.put("append", "proposals.append");
         steps.put("queue", "ratis.log_worker.queueingDelay");
         steps.put("write", "ratis.log_worker.writelogExecutionTime");
         steps.put("sync", "ratis.log_worker.syncTime");
+        steps.put("quorum", "proposals.quorum");
+        steps.put("apply", "apply");
+        steps.put("commit", "commit");
+        steps.put("extra_sync", "extra_sync");
         return steps;
     }
 
-    List<Step> commitSteps() {
-        var now = gauges.get();
+    List<Step> commitSteps(RecentTimes apply) {
+        var now = new HashMap<>(gauges.get());
+        apply.collect("apply", now);
+        commits.commit.collect("commit", now);
+        commits.extraSync.collect("extra_sync", now);
         var found = new ArrayList<Step>();
         STEPS.forEach((name, gauge) -> {
             var count = now.get(gauge + ".count");
@@ -49,10 +59,6 @@ public record Vitals(Supplier<Map<String, Double>> gauges, Path files, CommitTim
                                 micros(now, gauge + ".max")));
             }
         });
-        var whole = commits.step();
-        if (whole != null) {
-            found.add(whole);
-        }
         return found;
     }
 

@@ -221,6 +221,18 @@ class CallsTest {
     }
 
     @Test
+    void aNewBoundInBytes_holdsForTheNextCommand() {
+        calls.start(put(1, 1_000), LATER, told::add);
+        calls.limitBytes(1_500);
+
+        calls.start(put(2, 1_000), LATER, told::add);
+        runLoop();
+
+        assertThat(told).containsExactly(new NotApplied(new Refused(Reason.QUEUE_FULL, null)));
+        assertThat(calls.bytes()).isBetween(1_000L, 1_500L);
+    }
+
+    @Test
     void atItsDeadline_aCallLeaves_andMakesRoom_alsoWhileThereIsNoLeader() {
         calls.routeBy((_, _) -> false);
         long soon = System.nanoTime();

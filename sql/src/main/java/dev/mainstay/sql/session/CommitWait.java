@@ -69,7 +69,8 @@ final class CommitWait {
     /// Who lowers the demands by ALTER SYSTEM ends waits that have become needless.
     void await(Copies first) {
         long timeout = context.settings.number("ha.sync_wait_timeout");
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeout);
+        long begin = System.nanoTime();
+        long end = begin + TimeUnit.MILLISECONDS.toNanos(timeout);
         context.cancellation.begin();
         try {
             @Nullable Copies wanted = first;
@@ -84,6 +85,7 @@ final class CommitWait {
             warn("canceling wait for synchronous replication due to user request");
         } finally {
             context.cancellation.end();
+            context.node.database().waitedForCopies(System.nanoTime() - begin);
         }
     }
 

@@ -46,6 +46,9 @@ public interface Database {
     /// @param goesOn asked now and then
     boolean awaitCopies(Copies copies, BooleanSupplier goesOn);
 
+    /// Notes how long one commit has spent in all its calls of [#awaitCopies].
+    void waitedForCopies(long nanos);
+
     /// Never fails.
     void rollback(Transaction transaction);
 

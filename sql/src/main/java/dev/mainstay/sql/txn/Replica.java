@@ -66,6 +66,9 @@ public interface Replica {
     /// See [Database#awaitCopies].
     boolean awaitCopies(Copies copies, BooleanSupplier goesOn);
 
+    /// See [Database#waitedForCopies].
+    default void waitedForCopies(long nanos) {}
+
     /// Waits until this node shows what it knew to be committed when it was called.
     void catchUp();
 

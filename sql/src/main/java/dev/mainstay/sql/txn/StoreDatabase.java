@@ -211,6 +211,11 @@ public final class StoreDatabase implements Database {
     }
 
     @Override
+    public void waitedForCopies(long nanos) {
+        replica.waitedForCopies(nanos);
+    }
+
+    @Override
     public void rollback(Transaction transaction) {
         var mine = (StoreTransaction) transaction;
         mine.end();
