@@ -77,7 +77,11 @@ final class Verdicts {
                             .withDetail(
                                     "One row, or the ranges that a transaction relies on, may take %d MB in the log."
                                             .formatted(GroupCommit.COMMAND_BYTES_MAX >> 20));
-            case NOT_LEADER, NO_QUORUM, QUEUE_FULL, TIMED_OUT, SHUTTING_DOWN ->
+            case QUEUE_FULL ->
+                    new SqlException(SqlState.CANNOT_CONNECT_NOW, "too many writes are waiting")
+                            .withDetail("The transaction was not carried out.")
+                            .withHint("Try again, with fewer large transactions at a time.");
+            case NOT_LEADER, NO_QUORUM, TIMED_OUT, SHUTTING_DOWN ->
                     unavailable("the transaction was not carried out: " + reason);
         };
     }
