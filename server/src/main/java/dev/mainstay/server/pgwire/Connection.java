@@ -395,7 +395,8 @@ final class Connection implements Runnable {
 
         private void fail(int type, SqlException error) throws IOException {
             if (isEnding) {
-                throw ending();
+                // Such an error says why; any other is only how the statement was stopped.
+                throw error.state() == SqlState.ADMIN_SHUTDOWN ? error : ending();
             }
             var explained = session.fail(error);
             ErrorMessage.error(out, explained, client.encoding());

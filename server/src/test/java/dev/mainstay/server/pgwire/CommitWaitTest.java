@@ -1,6 +1,7 @@
 package dev.mainstay.server.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
@@ -103,6 +104,29 @@ class CommitWaitTest {
         assertThat(answer("SELECT 1"))
                 .startsWith("a committed transaction was lost when the leader changed");
         assertThat(answer("SELECT count(*) FROM t")).isEqualTo("1");
+    }
+
+    @Test
+    void s2_aLostCommit_endsItsSession_ifThatHasAskedForIt() throws SQLException {
+        answer("SET synchronous_commit = off");
+        answer("SET ha.on_lost_commit = terminate");
+        replica.loseMajority();
+        answer("INSERT INTO t VALUES (1)");
+        replica.findMajority(false);
+        assertThat(answer("SELECT count(*) FROM t")).isEqualTo("1");
+
+        replica.loseMajority();
+        answer("INSERT INTO t VALUES (2)");
+        replica.findMajority(true);
+
+        try (var statement = session.createStatement();
+                var other = connect()) {
+            assertThatThrownBy(() -> statement.execute("INSERT INTO t VALUES (3)"))
+                    .hasFieldOrPropertyWithValue("SQLState", "57P01")
+                    .hasMessageContaining("a committed transaction was lost");
+            assertThat(session.isValid(0)).isFalse();
+            assertThat(answer(other, "SELECT count(*) FROM t")).isEqualTo("1");
+        }
     }
 
     /// An earlier one that is lost takes it along.
