@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.route.LeaderDesk;
 import dev.mainstay.server.session.Chronicle;
 import dev.mainstay.server.session.CommitTimes;
@@ -17,9 +18,12 @@ import dev.mainstay.server.session.NodeCluster;
 import dev.mainstay.server.session.NodeReplica;
 import dev.mainstay.server.session.Promises;
 import dev.mainstay.server.session.Vitals;
+import dev.mainstay.sql.SqlEngine;
+import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.session.Cluster;
+import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.txn.Copies;
 import dev.mainstay.sql.txn.EarlyCommits;
@@ -39,6 +43,9 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -194,12 +201,67 @@ class SqlReplicationTest {
                 });
     }
 
+    /// Also where its queries were paused before.
+    @Test
+    void aMemberThatDeviates_refusesQueriesAndConnections_untilItIsWell() throws Exception {
+        var wrong = members.followersOf(members.awaitLeader()).getFirst();
+        var replica = replica(wrong, Client.PATIENCE);
+        var database = new StoreDatabase(replica);
+        var engine = new SqlEngine(database, cluster(wrong));
+        var catalog = new CatalogStore(wrong.id().name());
+        try (var sessions = new Sessions(database, catalog, engine, 0, 10);
+                var port = PgPort.open("127.0.0.1", 0, sessions, (_, _, _) -> {});
+                var session = connect(port);
+                var statement = session.createStatement()) {
+            var query = "SELECT count(*) FROM pg_class";
+            statement.execute("SELECT pg_wal_replay_pause()");
+
+            wrong.gateway().setDeviant(true);
+            try {
+                assertIsInRecovery(() -> statement.execute(query));
+                assertIsInRecovery(() -> connect(port).close());
+                for (var mode : Recency.Mode.values()) {
+                    var recency = new Recency(mode, 60_000, Recency.WhenStale.WAIT, 0);
+                    assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.open(recency).close());
+                }
+            } finally {
+                wrong.gateway().setDeviant(false);
+            }
+
+            assertThat(statement.executeQuery(query).next()).isTrue();
+        }
+    }
+
+    private static Connection connect(PgPort port) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(port.port()));
+    }
+
+    private static void assertIsInRecovery(ThrowingCallable call) {
+        assertThatThrownBy(call)
+                .hasFieldOrPropertyWithValue("SQLState", "57P03")
+                .hasMessageContaining("the database system is in recovery mode");
+    }
+
     /// And nobody else has seen it. The old leader says so also if it had to start again.
     @Test
     void s2_whatIsLostWithALeader_isTheEndOfWhatItAcknowledged() throws Exception {
+        // On a busy machine it may step down before it has promised anything.
+        var lost = List.<Long>of();
+        for (int first = 100; first < 127 && lost.isEmpty(); first += 3) {
+            members.settle();
+            lost = loseALeader(first);
+        }
+        assertThat(lost).isNotEmpty();
+    }
+
+    /// Answers the transactions that were lost with it.
+    ///
+    /// @param first of the three rows that it tries to commit
+    private static List<Long> loseALeader(int first) throws Exception {
         var old = members.awaitLeader();
         var others = members.followersOf(old);
-        var files = root.resolve("promised");
+        var files = root.resolve("promised" + first);
         var replica = replica(old, new Promises(old.gateway(), files), Client.PATIENCE);
         Await.until(
                 "it leads, and all can read what SQL writes",
@@ -212,10 +274,11 @@ class SqlReplicationTest {
         // What came before is through: only so many entries are under way at a time.
         clientOf(old).put(Client.newKey(), "value");
         members.isolate(old);
-        var committing = Thread.startVirtualThread(() -> commitEarly(replica, session, promised));
+        var committing =
+                Thread.startVirtualThread(() -> commitEarly(replica, session, first, promised));
         members.awaitLeaderOtherThan(old);
-        for (byte number = 0; number < 3; number++) {
-            assertThat(others.getFirst().store().record(row(number))).isNull();
+        for (int number = 0; number < 3; number++) {
+            assertThat(others.getFirst().store().record(row(first + number))).isNull();
         }
         members.firewall().heal();
         committing.join();
@@ -224,8 +287,8 @@ class SqlReplicationTest {
         var lost = session.takeLost();
         int kept = promised.size() - lost.size();
         assertThat(lost).containsExactlyElementsOf(promised.subList(kept, promised.size()));
-        for (byte number = 0; number < promised.size(); number++) {
-            boolean isThere = old.store().record(row(number)) != null;
+        for (int number = 0; number < promised.size(); number++) {
+            boolean isThere = old.store().record(row(first + number)) != null;
             assertThat(isThere).isEqualTo(number < kept);
         }
         var nextLife = new Promises(old.gateway(), files);
@@ -238,18 +301,19 @@ class SqlReplicationTest {
                             .toList()
                             .equals(lost);
                 });
+        return lost;
     }
 
-    private static byte[] row(byte number) {
-        return new byte[] {Keyspace.TABLE, 77, number};
+    private static byte[] row(int number) {
+        return new byte[] {Keyspace.TABLE, 77, (byte) number};
     }
 
     /// @param promised gets the numbers of those that no majority had when they returned
     private static void commitEarly(
-            NodeReplica replica, EarlyCommits session, List<Long> promised) {
+            NodeReplica replica, EarlyCommits session, int first, List<Long> promised) {
         var database = new StoreDatabase(replica);
         long term = replica.term();
-        for (byte number = 0; number < 3 && replica.term() == term; number++) {
+        for (int number = first; number < first + 3 && replica.term() == term; number++) {
             var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
             try {
                 transaction.beginStatement(false);
