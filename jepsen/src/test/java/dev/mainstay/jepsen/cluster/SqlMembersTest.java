@@ -43,6 +43,8 @@ class SqlMembersTest {
 
             var lost = addVoter(first, second);
             addReplica(second, third);
+            replicaIsNotPromoted(third);
+            replicaIsAsync_untilItIsNamed(first, second);
             delayReplica(first, second, third);
             eventually(() -> rows(third, "select ha.promote_member('n2')"));
             awaitHealth(third, "ok|3|3");
@@ -94,6 +96,41 @@ class SqlMembersTest {
         awaitHealth(port, "critical|2|2");
         assertThatThrownBy(() -> rows(asked, "select ha.switchover('n2')"))
                 .hasMessageContaining("it has no vote");
+    }
+
+    private static void replicaIsNotPromoted(int replica) throws SQLException {
+        for (var call : List.of("pg_promote()", "pg_promote(false)")) {
+            assertThatThrownBy(() -> rows(replica, "select " + call))
+                    .hasFieldOrPropertyWithValue("SQLState", "55000")
+                    .hasMessageContaining("Hint: SELECT ha.promote_member('n2')");
+        }
+        assertThat(rows(replica, "select pg_is_in_recovery()")).containsExactly("t");
+    }
+
+    /// Row S7.
+    private static void replicaIsAsync_untilItIsNamed(int... voters) {
+        awaitSyncState(voters, "async|0");
+        onTheLeader(voters, "alter system set synchronous_standby_names = 'n2'");
+        awaitSyncState(voters, "sync|1");
+        onTheLeader(voters, "alter system set synchronous_standby_names = 'ANY 1 (n2)'");
+        awaitSyncState(voters, "quorum|1");
+        onTheLeader(voters, "alter system reset synchronous_standby_names");
+    }
+
+    private static void awaitSyncState(int[] voters, String expected) {
+        var select =
+                "select sync_state, sync_priority from pg_stat_replication"
+                        + " where application_name = 'n2'";
+        eventually(() -> assertThat(rows(leader(voters), select)).containsExactly(expected));
+    }
+
+    private static void onTheLeader(int[] voters, String text) {
+        eventually(() -> rows(leader(voters), text));
+    }
+
+    private static int leader(int[] voters) throws SQLException {
+        boolean isFirst = rows(voters[0], "select pg_is_in_recovery()").contains("f");
+        return voters[isFirst ? 0 : 1];
     }
 
     private static void delayReplica(int leader, int voter, int replica) throws SQLException {

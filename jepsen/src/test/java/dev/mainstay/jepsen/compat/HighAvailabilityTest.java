@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.jepsen.cluster.Command;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
+import dev.mainstay.jepsen.cluster.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +38,7 @@ class HighAvailabilityTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final List<Integer> ALL = List.of(0, 1, 2);
+    private static final String NOTE = "insert into note values (1)";
 
     /// Where PostgreSQL answers otherwise, and how its answers end. In both the same transaction
     /// fails; ours at its commit, where what it has read is checked.
@@ -316,6 +319,221 @@ class HighAvailabilityTest {
         });
     }
 
+    @Test
+    void remoteApply_returnsOnceTheNamedStandbyShowsTheRow() {
+        inOneTerm(now -> {
+            try (var _ = naming("n" + now.follower());
+                    var writer = committing(now.leader, "remote_apply");
+                    var reader = Queries.connect(cluster.sqlPort(now.follower()), "")) {
+                Queries.rows(reader, "set ha.read_mode = local");
+                for (int i = 0; i < 20; i++) {
+                    var count = "select count(*) from note";
+                    assertThat(Queries.warnings(writer, NOTE)).isEmpty();
+                    var shown = Queries.rows(reader, count);
+                    assertThat(shown).isEqualTo(Queries.rows(writer, count));
+                }
+                remoteApplyWaitsFor(now, now.follower());
+            }
+        });
+    }
+
+    @Test
+    void remoteApply_withoutNames_waitsForTheQueriesOfAMajority() {
+        inOneTerm(now -> {
+            try (var _ = paused(now.other())) {
+                remoteApplyWaitsFor(now, now.follower());
+            }
+        });
+    }
+
+    /// While the standby's queries are paused; `remote_write` passes it meanwhile.
+    private static void remoteApplyWaitsFor(Roles now, int standby) throws SQLException {
+        var count = "select count(*) from note";
+        long before = Long.parseLong(rows(now.leader, count).getFirst());
+        var after = Long.toString(before + 1);
+        try (var applying = committing(now.leader, "remote_apply");
+                var writing = committing(now.leader, "remote_write")) {
+            CompletableFuture<List<String>> commit;
+            try (var _ = paused(standby)) {
+                commit = Queries.begin(() -> Queries.warnings(applying, NOTE));
+                eventually(() -> assertThat(rows(now.leader, count)).containsExactly(after));
+
+                assertThat(Queries.warnings(writing, "update note set n = n where n = 1"))
+                        .isEmpty();
+                assertThat(rows(standby, count)).doesNotContain(after);
+                assertThat(commit).isNotDone();
+            }
+            assertThat(commit).succeedsWithin(PATIENCE).isEqualTo(List.of());
+            assertThat(rows(standby, count)).containsExactly(after);
+        }
+    }
+
+    @Test
+    void remoteWrite_waitsForTheNamedStandby_andLocalDoesNot() {
+        inOneTerm(now -> {
+            var standby = cluster.process(now.follower());
+            try (var _ = naming("n" + now.follower());
+                    var remote = committing(now.leader, "remote_write");
+                    var local = committing(now.leader, "local")) {
+                Queries.rows(remote, "set ha.sync_wait_timeout = '200ms'");
+                standby.pause();
+                try {
+                    assertThat(Queries.warnings(local, NOTE)).isEmpty();
+                    assertThat(Queries.warnings(remote, NOTE))
+                            .containsExactly(
+                                    "canceling wait for synchronous replication due to"
+                                            + " ha.sync_wait_timeout");
+                } finally {
+                    standby.resume();
+                }
+                Queries.rows(remote, "reset ha.sync_wait_timeout");
+                assertThat(Queries.warnings(remote, NOTE)).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void pgStatReplication_hasARowForEachFollower_thatReachesTheLeadersPosition() {
+        eventually(() -> write(NOTE));
+        whoeverLeads(now -> {
+            var select =
+                    """
+                    select application_name, client_addr, client_port, state, pid > 0,
+                        backend_start < reply_time,
+                        pg_current_wal_lsn() = all (array[sent_lsn, write_lsn, flush_lsn]),
+                        pg_wal_lsn_diff(pg_current_wal_flush_lsn(), replay_lsn),
+                        num_nonnulls(write_lag, flush_lag, replay_lag)
+                    from pg_stat_replication\
+                    """;
+            var row = "n%d|127.0.0.1|%d|streaming|t|t|t|0|0";
+            assertThat(rows(now.leader, select))
+                    .containsExactlyInAnyOrder(
+                            row.formatted(now.follower(), cluster.raftPort(now.follower())),
+                            row.formatted(now.other(), cluster.raftPort(now.other())));
+            assertThat(rows(now.follower(), "table pg_stat_replication")).isEmpty();
+        });
+    }
+
+    @Test
+    void pgStatReplication_showsTheLag_ofAFollowerWhoseQueriesArePaused() {
+        whoeverLeads(now -> {
+            try (var _ = paused(now.follower())) {
+                var shown = rows(now.follower(), "select pg_last_wal_replay_lsn()").getFirst();
+                var written = write(NOTE);
+                var select =
+                        """
+                        select replay_lsn, pg_wal_lsn_diff('%s', replay_lsn) > 0, replay_lag > '0',
+                            flush_lsn = pg_current_wal_flush_lsn(), flush_lag is null
+                        from pg_stat_replication where application_name = 'n%d'\
+                        """
+                                .formatted(written, now.follower());
+
+                assertThat(rows(now.leader, select)).containsExactly(shown + "|t|t|t|t");
+            }
+        });
+    }
+
+    /// Only a member without a vote is `async`: see `SqlMembersTest`.
+    @Test
+    void s7_followersAreShown_asCommitsWaitForThem() {
+        whoeverLeads(now -> {
+            var both = " (n%d, n%d)".formatted(now.follower(), now.other());
+            assertThat(syncStates(now, "")).containsExactly("quorum|1", "quorum|1");
+            assertThat(syncStates(now, "ANY 1" + both)).allMatch(row -> row.startsWith("quorum|"));
+            assertThat(syncStates(now, "FIRST 1" + both)).containsExactly("sync|1", "potential|2");
+            assertThat(syncStates(now, "FIRST 2" + both)).containsExactly("sync|1", "sync|2");
+            assertThat(syncStates(now, "n" + now.other())).containsExactly("quorum|1", "sync|1");
+        });
+    }
+
+    /// Of the follower, then of the other.
+    private static List<String> syncStates(Roles now, String names) throws SQLException {
+        try (var _ = naming(names)) {
+            var states =
+                    rows(
+                            now.leader,
+                            "select sync_state, sync_priority from pg_stat_replication order by"
+                                    + " application_name = 'n%d'".formatted(now.other()));
+            assertThat(states).hasSize(2);
+            return states;
+        }
+    }
+
+    @Test
+    void pgStatWalReceiver_namesTheLeader_itsTerm_andItsPosition() {
+        whoeverLeads(now -> {
+            var written = write(NOTE);
+            var select =
+                    """
+                    select status, received_tli, sender_host || ':' || sender_port,
+                        conninfo = current_setting('primary_conninfo'),
+                        '%s' <= all (array[written_lsn, flushed_lsn, latest_end_lsn]),
+                        last_msg_receipt_time <= clock_timestamp()
+                    from pg_stat_wal_receiver\
+                    """
+                            .formatted(written);
+            try (var follower = Queries.connect(cluster.sqlPort(now.follower()), "")) {
+                Queries.rows(follower, "wait for lsn '%s'".formatted(written));
+
+                assertThat(Queries.rows(follower, select))
+                        .containsExactly(
+                                "streaming|%d|%s|t|t|t".formatted(term(), address(now.leader)));
+                assertThatThrownBy(
+                                () -> Queries.rows(follower, "select pg_current_wal_flush_lsn()"))
+                        .hasFieldOrPropertyWithValue("SQLState", "55000");
+            }
+            assertThat(rows(now.leader, "table pg_stat_wal_receiver")).isEmpty();
+        });
+    }
+
+    @Test
+    void row3_7_pgPromote_makesAFollowerLead_withAllThatWasAcknowledged() {
+        whoeverLeads(now -> {
+            rows(now.leader, NOTE);
+            var all = "select count(*), sum(n) from note";
+            var acknowledged = rows(now.leader, all);
+            try (var heir = Queries.connect(cluster.sqlPort(now.follower()), "")) {
+                assertThat(Queries.rows(heir, "select pg_promote()")).containsExactly("t");
+
+                assertThat(Queries.rows(heir, "select pg_is_in_recovery()")).containsExactly("f");
+                assertThat(Queries.rows(heir, all)).isEqualTo(acknowledged);
+                Queries.rows(heir, NOTE);
+                assertThatThrownBy(() -> Queries.rows(heir, "select pg_promote()"))
+                        .hasFieldOrPropertyWithValue("SQLState", "55000");
+            }
+            assertThat(rows(now.leader, "select pg_is_in_recovery()")).containsExactly("t");
+        });
+    }
+
+    @Test
+    void row4_1c_aSwitchover_endsNoSession() throws SQLException {
+        aSwitchoverEndsNone(20, 6);
+    }
+
+    @Tag("long")
+    @Test
+    void row4_1c_aSwitchover_endsNoneOf250Sessions() throws SQLException {
+        aSwitchoverEndsNone(200, 50);
+    }
+
+    private static void aSwitchoverEndsNone(int idle, int active) throws SQLException {
+        var before = new Roles(cluster.awaitLeader());
+        var heir = "n" + before.follower();
+        try (var crowd = new Crowd(cluster.sqlPort(before.leader))) {
+            crowd.gather(idle, active);
+            crowd.awaitProgress();
+
+            eventually(() -> {
+                assertThat(rows(before.other(), "select ha.switchover('%s')".formatted(heir)))
+                        .containsExactly(heir);
+                assertThat(crowd.heardByTheIdle("in_hot_standby")).containsExactly("on");
+            });
+
+            crowd.awaitProgress();
+            crowd.assertNobodyAndNothingIsLost();
+        }
+    }
+
     /// As the jobs of a dump do that are spread over the nodes.
     @Test
     void anExportedSnapshot_isOneStateOnEveryNode() throws SQLException {
@@ -491,6 +709,54 @@ class HighAvailabilityTest {
 
     private static void whoeverLeads(Claim claim) {
         eventually(() -> claim.check(new Roles(cluster.awaitLeader())));
+    }
+
+    /// For what must hold at the first attempt: it gets another only if the leader has changed.
+    private static void inOneTerm(Claim claim) {
+        while (true) {
+            whoeverLeads(now -> rows(now.leader, NOTE));
+            long term = term();
+            try {
+                claim.check(new Roles(cluster.awaitLeader()));
+                return;
+            } catch (AssertionError | IOException | SQLException e) {
+                if (term() == term) {
+                    throw new AssertionError(e);
+                }
+            }
+        }
+    }
+
+    private static long term() {
+        return Standing.of(cluster.endpoint(cluster.awaitLeader())).map(Standing::term).orElse(0L);
+    }
+
+    /// What holds until it is closed.
+    private interface Meanwhile extends AutoCloseable {
+        @Override
+        void close() throws SQLException;
+    }
+
+    private static Meanwhile paused(int follower) throws SQLException {
+        rows(follower, "select pg_wal_replay_pause()");
+        return () -> rows(follower, "select pg_wal_replay_resume()");
+    }
+
+    private static Meanwhile naming(String standbys) {
+        alterSystem("set synchronous_standby_names = '%s'".formatted(standbys));
+        return () -> alterSystem("reset synchronous_standby_names");
+    }
+
+    private static void alterSystem(String how) {
+        whoeverLeads(now -> {
+            try (var session = committing(now.leader, "local")) {
+                Queries.rows(session, "alter system " + how);
+            }
+        });
+    }
+
+    private static Connection committing(int node, String level) throws SQLException {
+        return Queries.connect(cluster.sqlPort(node), Queries.committing(level));
     }
 
     private static void aroundASwitchover(Claim claim) {

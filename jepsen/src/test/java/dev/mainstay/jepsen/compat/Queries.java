@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// SQL by pgjdbc to a port of this machine. A row is its values with `|` between them.
@@ -22,6 +24,11 @@ public final class Queries {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private Queries() {}
+
+    /// For [#connect]: a level of `synchronous_commit`.
+    static String committing(String level) {
+        return "&options=-c%20synchronous_commit=" + level;
+    }
 
     /// @param options of the driver, each after an `&`
     static Connection connect(int port, String options) throws SQLException {
@@ -54,6 +61,32 @@ public final class Queries {
             rows.add(row.toString());
         }
         return rows;
+    }
+
+    /// Runs it, and answers what the server warned of.
+    static List<String> warnings(Connection connection, String text) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            statement.execute(text);
+            var warnings = new ArrayList<String>();
+            for (var one = statement.getWarnings(); one != null; one = one.getNextWarning()) {
+                warnings.add(String.valueOf(one.getMessage()));
+            }
+            return warnings;
+        }
+    }
+
+    /// On a thread of its own, for what is going to wait.
+    static <T> CompletableFuture<T> begin(Callable<T> work) {
+        var end = new CompletableFuture<T>();
+        Thread.ofVirtual()
+                .start(() -> {
+                    try {
+                        end.complete(work.call());
+                    } catch (Exception | AssertionError e) {
+                        end.completeExceptionally(e);
+                    }
+                });
+        return end;
     }
 
     /// Assertions that may be made again.
