@@ -3,6 +3,7 @@ package dev.mainstay.consensus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Raft's silence alone is not enough, since followers may be slow and this process may have stood
 /// still. So from half the election timeout on they are also asked for their terms.
-public final class Isolation {
+public final class Isolation implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Isolation.class);
 
@@ -31,6 +32,11 @@ public final class Isolation {
     private final BiConsumer<Member, LongConsumer> terms;
     private final long timeoutMillis;
     private final LongSupplier nanoTime;
+
+    /// Its own: a log whose disk hangs may not say how it stands.
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(
+                    Thread.ofPlatform().name("isolation").daemon().factory());
 
     /// When each has last said that it is in the term of this leader. Any thread.
     private final Map<MemberId, Long> answered = new ConcurrentHashMap<>();
@@ -61,8 +67,7 @@ public final class Isolation {
         return isCutOff;
     }
 
-    /// Looks at `log` until `timer`, which has one thread, is shut down.
-    public void start(ReplicatedLog log, ScheduledExecutorService timer) {
+    public void start(ReplicatedLog log) {
         long period = Math.max(1, timeoutMillis / LOOKS);
         var _ =
                 timer.scheduleWithFixedDelay(
@@ -125,5 +130,10 @@ public final class Isolation {
     private long silentMillis(MemberId member) {
         long nanos = nanoTime.getAsLong() - answered.getOrDefault(member, ledNanos);
         return Math.min(TimeUnit.NANOSECONDS.toMillis(nanos), silentMillis.applyAsLong(member));
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
     }
 }

@@ -267,7 +267,9 @@ final class SqlFront implements AutoCloseable {
             long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
             database.replay().delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
             sessions.oversee();
-            gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
+            if (!gateway.isStarting()) {
+                gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
+            }
         } catch (SqlException e) {
             LOG.debug("sessions are looked after later", e);
         }

@@ -122,7 +122,7 @@ public final class EarlyKillLoop {
         double onMillis = on.getValueAtPercentile(50) / 1e6;
         System.out.printf(
                 "one insert, p50: off %.2f ms, on %.2f ms; ratio %.2f (aim: below 0.5); of the"
-                    + " means %.2f%n",
+                        + " means %.2f%n",
                 offMillis, onMillis, offMillis / onMillis, off.getMean() / on.getMean());
         return 2 * offMillis < onMillis;
     }
@@ -222,7 +222,7 @@ public final class EarlyKillLoop {
                 holes,
                 read.size(),
                 vanished);
-        return unlisted + misreported + holes + vanished == 0 && !acknowledged.isEmpty();
+        return unlisted + misreported + holes + vanished == 0 && !lost.isEmpty() && !read.isEmpty();
     }
 
     /// Whether a row is there that was begun after one had been acknowledged that is not.

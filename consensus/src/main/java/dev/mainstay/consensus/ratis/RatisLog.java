@@ -152,7 +152,7 @@ public final class RatisLog implements ReplicatedLog {
         groupCommit.start();
         health.start();
         elections.start();
-        isolation.start(this, timer);
+        isolation.start(this);
         events.watchReplica(timer, workers);
         installs.sweepLater();
     }
@@ -371,6 +371,7 @@ public final class RatisLog implements ReplicatedLog {
         isClosing = true;
         groupCommit.shut();
         health.close();
+        isolation.close();
         installs.close();
         synchronized (lifeLock) {
             var server = current;

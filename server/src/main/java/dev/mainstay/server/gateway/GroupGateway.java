@@ -362,7 +362,12 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public boolean isCutOff() {
-        return parts().dependencies.log.isCutOff();
+        if (!parts().dependencies.log.isCutOff()) {
+            return false;
+        }
+        // It may have heard of another leader since the log looked last.
+        var now = standing();
+        return now.isLeader() || now.leader() == null;
     }
 
     @Override
