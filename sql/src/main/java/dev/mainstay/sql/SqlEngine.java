@@ -37,7 +37,6 @@ import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.plan.Planner;
 import dev.mainstay.sql.plan.explain.Explain;
 import dev.mainstay.sql.plan.explain.ExplainOptions;
-import dev.mainstay.sql.query.Access;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.sequence.Counting;
@@ -55,7 +54,6 @@ import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -324,9 +322,6 @@ public final class SqlEngine implements Engine {
             Rows rows,
             @Nullable Expression where,
             Work work) {
-        var needed = new Access(table.oid(), 0, "a", Set.of(), Set.copyOf(columns));
-        var user = work.env().service(Backend.class).currentRole();
-        AccessControl.check(work.env().catalog(), user, List.of(needed));
         try (var execution = execution(new @Nullable Object[0], work)) {
             return BulkLoad.load(table, columns, rows, where, work, tables, execution);
         }

@@ -3,6 +3,7 @@ package dev.mainstay.server.pgwire;
 import static dev.mainstay.server.pgwire.Clients.answer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -26,6 +27,23 @@ class CopyLockTest {
             assertThat(answer(other, "CREATE INDEX ON t (a)")).startsWith("55P03 ");
             copy.writeToCopy("1\n".getBytes(UTF_8), 0, 2);
             assertThat(copy.endCopy()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aRoleWithoutTheRight_isRefused_beforeItSends() throws IOException, SQLException {
+        try (var server = DevServer.open(0);
+                var loader = Clients.connect(server)) {
+            answer(loader, "CREATE TABLE t (a int, b int)");
+            answer(loader, "CREATE ROLE guest");
+            answer(loader, "GRANT INSERT (a) ON t TO guest");
+            answer(loader, "SET ROLE guest");
+            var copies = loader.unwrap(PGConnection.class).getCopyAPI();
+
+            assertThatThrownBy(() -> copies.copyIn("COPY t FROM STDIN"))
+                    .hasMessageContaining("permission denied for table t");
+            assertThat(copies.copyIn("COPY t (a) FROM STDIN", new StringReader("1\n")))
+                    .isEqualTo(1);
         }
     }
 

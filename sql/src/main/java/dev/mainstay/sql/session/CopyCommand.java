@@ -17,6 +17,7 @@ import dev.mainstay.sql.copy.CopyWriter;
 import dev.mainstay.sql.copy.ReadAhead;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.setting.Encodings;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -50,7 +51,9 @@ final class CopyCommand {
             return copyOut(query(statement), options, compiled);
         }
         var table =
-                statement.isFrom() ? target(name) : context.engine().relation(name, context.work());
+                statement.isFrom()
+                        ? target(statement, name)
+                        : context.engine().relation(name, context.work());
         var columns = columns(statement, table);
         checkForced(options, table, columns);
         return statement.isFrom()
@@ -58,13 +61,15 @@ final class CopyCommand {
                 : copyOut(select(name, table, columns), options, compiled);
     }
 
-    /// The table that rows go into. It stays as it is while they come.
-    private Relation target(RangeVar name) {
+    /// The table that rows go into. It stays as it is while they come, so the right comes first.
+    private Relation target(CopyStmt statement, RangeVar name) {
         while (true) {
             var table = context.engine().relation(name, context.work());
             context.block.checkNotStandby("COPY");
             context.block.checkWritable("COPY FROM");
             checkTarget(table);
+            var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
+            AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
             if (context.transaction().relyOnTable(table.oid(), table.key().bytes())) {
                 return table;
             }

@@ -110,6 +110,13 @@ public final class AccessControl {
         }
     }
 
+    /// That a role may give these columns of new rows.
+    public static void checkInsert(
+            CatalogView catalog, int user, Relation table, List<Integer> columns) {
+        var needed = new Access(table.oid(), 0, "a", Set.of(), Set.copyOf(columns));
+        check(catalog, user, List.of(needed));
+    }
+
     /// That a role may call a function.
     public static void checkExecute(CatalogView catalog, int user, Routine routine) {
         var role = limited(catalog, user);
