@@ -96,6 +96,7 @@ final class AddedColumn {
             fillWithNull(column);
             return;
         }
+        MissingValues.claimLabels(ddl, column);
         table.constants.put(column.number(), value);
         table.draft.change(
                 column,

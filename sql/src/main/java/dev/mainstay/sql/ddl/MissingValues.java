@@ -1,11 +1,13 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /// Keeps what old rows have in columns that came later while an enum's label changes: the
 /// descriptor has that as text.
@@ -30,6 +32,20 @@ final class MissingValues {
                 }
             }
         }
+    }
+
+    /// For a column that gets such a value: writes the enums within its type again, as they are. So
+    /// whoever renames a label at the same time meets this transaction, whichever commits first.
+    static void claimLabels(Ddl ddl, Column column) {
+        var enums = new TreeMap<Integer, UserType>();
+        for (var object : ddl.editor.objects()) {
+            if (object instanceof UserType type
+                    && type.kind() == 'e'
+                    && new RowTypeUsers(ddl, type.oid()).isOne(column)) {
+                enums.put(type.oid(), type);
+            }
+        }
+        enums.values().forEach(ddl.editor::put);
     }
 
     private Codec codec(Column column) {
