@@ -211,7 +211,11 @@ class ConstraintsUnderFaultsTest {
                 create trigger indexing before delete on parent for each row execute function indexing()
                 """);
 
-        assertThat(here.ask("delete from parent where id = 1")).startsWith("! 40001");
+        assertThat(here.ask("delete from parent where id = 1")).isEqualTo("DELETE 1\n");
+
+        here.ask("insert into parent (id) values (1)");
+        assertThat(here.ask("insert into follower values (2, 1)")).isEqualTo("INSERT 0 1\n");
+        assertThat(here.ask("insert into follower values (3, 1)")).startsWith("! 23505");
     }
 
     @Test

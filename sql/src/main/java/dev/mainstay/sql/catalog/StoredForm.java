@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored values of the catalog: a byte that says the format, then the object's fields in the
 /// order written here for ever; new ones come last. What kind of object it is, the key says.
-final class StoredForm {
+public final class StoredForm {
 
     /// Where a built-in object was dropped.
     private static final int ABSENT = 0;
@@ -62,7 +62,7 @@ final class StoredForm {
     }
 
     /// The object, or null where it says that a built-in one was dropped.
-    static @Nullable CatalogObject decode(byte[] key, byte[] value, int offset) {
+    public static @Nullable CatalogObject decode(byte[] key, byte[] value, int offset) {
         int format = value[offset];
         if (format == ABSENT) {
             return null;

@@ -18,7 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Takes objects out of the catalog, with all that goes with them.
@@ -74,20 +75,40 @@ final class Drops {
 
     /// In one order for everybody.
     private void lock(List<Node> nodes) {
-        Set<Integer> tables = new TreeSet<>();
+        var tables = new TreeMap<Integer, Relation>();
         for (var node : nodes) {
             var relation = relationOf(node);
             if (relation != null) {
-                tables.add(relation.oid());
+                tables.put(relation.oid(), relation);
             }
         }
-        for (int oid : tables) {
-            var relation = ddl.view().relation(oid);
-            if (relation != null) {
-                ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+        var changing = Set.copyOf(tables.keySet());
+        var gone = Set.copyOf(nodes);
+        for (var relation : ddl.view().relations()) {
+            if (rules(relation).anyMatch(gone::contains)) {
+                tables.put(relation.oid(), relation);
+            }
+        }
+        for (var relation : tables.values()) {
+            ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+            if (changing.contains(relation.oid())) {
                 ddl.checkUnused(relation, command(relation, nodes));
             }
         }
+    }
+
+    /// What a table can lose while it is in use: checks and triggers that wait go with it.
+    private static Stream<Node> rules(Relation table) {
+        var constraints =
+                table.constraints().stream()
+                        .map(c -> new Node(BuiltIn.CLASS_CONSTRAINT, c.oid(), 0));
+        var triggers =
+                table.triggers().stream().map(t -> new Node(BuiltIn.CLASS_TRIGGER, t.oid(), 0));
+        var defaults =
+                table.columns().stream()
+                        .filter(column -> column.defaultText() != null)
+                        .map(column -> Dependencies.columnDefault(table, column.number()));
+        return Stream.concat(constraints, Stream.concat(triggers, defaults));
     }
 
     private static String command(Relation table, List<Node> nodes) {

@@ -3,10 +3,9 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What a statement owes to foreign keys: each written row is remembered, and looked at when the
@@ -33,6 +33,7 @@ final class ForeignKeys {
     private final Deque<Runnable> triggers = new ArrayDeque<>();
     private final ParentCheck parents;
     private final ChildActions children;
+    private final PresentTables present;
     private boolean isWriting;
 
     /// The keys that a table has, and those that refer to it.
@@ -48,58 +49,56 @@ final class ForeignKeys {
         conversion = new KeyConversion(execution);
         parents = new ParentCheck(execution, this);
         children = new ChildActions(execution, this);
+        present = new PresentTables(execution);
     }
 
     TableLayout layout(Relation table) {
         return layouts.of(table, execution::type);
     }
 
-    /// For tables that the statement does not name.
+    /// For tables that the statement does not name: they stay as they are until no key is due.
     TableWriter writer(Relation table) {
-        beginWriting(table);
-        // Code within the statement may have written the table first, by a newer descriptor.
-        var descriptor = table.key().bytes();
-        var seen = execution.transaction().get(descriptor);
-        if (seen == null || !seen.isSame(execution.transaction().getNewest(descriptor))) {
-            throw changed(table);
-        }
-        return writers.computeIfAbsent(
-                table.oid(),
-                _ ->
-                        new TableWriter(
-                                layout(table),
-                                execution.env().service(TableRules.class).of(table),
-                                execution,
-                                numbers,
-                                this));
+        return writers.computeIfAbsent(table.oid(), _ -> newWriter(table));
+    }
+
+    private TableWriter newWriter(Relation table) {
+        beginWriting(children, table);
+        present.checkWritable(table);
+        var rules = execution.env().service(TableRules.class).of(table);
+        return new TableWriter(layout(table), rules, execution, numbers, this);
     }
 
     /// Of a table that is about to be written: 40001 if DDL was faster.
     void beginWriting(Relation table) {
+        beginWriting(this, table);
+    }
+
+    private void beginWriting(Object writer, Relation table) {
         var transaction = execution.transaction();
-        var descriptor = CatalogKeys.relation(table.oid()).bytes();
-        if (!transaction.relyOnTable(table.oid(), descriptor)) {
-            throw changed(table);
+        if (!transaction.relyOnTable(table.oid(), table.key().bytes())) {
+            throw PresentTables.changed(table);
         }
-        transaction.tables().beginWriting(this, table.oid());
+        transaction.tables().beginWriting(writer, table.oid());
         if (!isWriting) {
             isWriting = true;
-            execution.onClose(() -> transaction.tables().endWriting(this));
+            execution.onClose(() -> {
+                transaction.tables().endWriting(children);
+                transaction.tables().endWriting(this);
+            });
         }
     }
 
     /// The same of one in which parents or children will be looked for.
     private void keep(int table) {
-        if (!execution.transaction().kept().keepTable(table, CatalogKeys.relation(table).bytes())) {
-            throw changed(Objects.requireNonNull(execution.catalog().relation(table)));
+        if (!keep(execution.transaction(), table)) {
+            throw PresentTables.changed(
+                    Objects.requireNonNull(execution.catalog().relation(table)));
         }
     }
 
-    private static SqlException changed(Relation table) {
-        return new SqlException(
-                SqlState.T_R_SERIALIZATION_FAILURE,
-                "could not serialize access due to a change of table \"%s\""
-                        .formatted(table.name()));
+    /// False if DDL was faster.
+    static boolean keep(Transaction transaction, int table) {
+        return transaction.kept().keepTable(table, CatalogKeys.relation(table).bytes());
     }
 
     private Involved involved(Relation table) {
@@ -130,10 +129,15 @@ final class ForeignKeys {
         @Nullable Object[] values = values(constraint.columns(), row);
         if (parents.isNeeded(constraint, layout, values)) {
             keep(Objects.requireNonNull(constraint.foreign()).table());
-            later(
-                    constraint,
-                    layout.table().oid(),
-                    () -> parents.check(constraint, layout, values));
+            later(constraint, layout.table().oid(), () -> checkParent(constraint, layout, values));
+        }
+    }
+
+    private void checkParent(Constraint constraint, TableLayout child, @Nullable Object[] values) {
+        var reference = present.find(child.table().oid(), constraint);
+        var parent = reference == null ? null : present.find(foreign(reference).table());
+        if (reference != null && parent != null) {
+            parents.check(reference.constraint, child, parent, values);
         }
     }
 
@@ -175,24 +179,31 @@ final class ForeignKeys {
             later(
                     reference.constraint,
                     parent.table().oid(),
-                    () -> refuseNow(parent, reference, key));
+                    refusal(parent, reference, key, true));
         } else if (action == 'r') {
-            due.add(() -> children.refuse(parent, reference, key, false));
+            due.add(refusal(parent, reference, key, false));
         } else {
-            due.add(() -> follow(parent, reference, key, now, action));
+            due.add(ifStill(reference, still -> follow(parent, still, key, now, action)));
             if (action == 'd') {
                 // A child whose default was the key as well still refers to it.
-                due.add(() -> children.refuse(parent, reference, key, true));
+                due.add(refusal(parent, reference, key, true));
             }
         }
     }
 
-    /// The transaction may have changed the other table since it owed this.
-    private void refuseNow(TableLayout parent, Reference reference, @Nullable Object[] key) {
-        var child = execution.catalog().relation(reference.child.oid());
-        if (child != null) {
-            children.refuse(parent, new Reference(child, reference.constraint), key, true);
-        }
+    private Runnable refusal(
+            TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
+        return ifStill(reference, still -> children.refuse(parent, still, key, isLenient));
+    }
+
+    /// The transaction may change the other table until this runs, or drop the key.
+    private Runnable ifStill(Reference reference, Consumer<Reference> action) {
+        return () -> {
+            var still = present.find(reference.child.oid(), reference.constraint);
+            if (still != null) {
+                action.accept(still);
+            }
+        };
     }
 
     private void follow(
@@ -208,7 +219,7 @@ final class ForeignKeys {
     /// Whether `child` has a row with these values now.
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
         // It may have lost an index.
-        var now = Objects.requireNonNull(execution.catalog().relation(child.oid()));
+        var now = Objects.requireNonNull(present.find(child.oid()));
         return !children.find(new Reference(now, constraint), values, 1).isEmpty();
     }
 
@@ -244,17 +255,20 @@ final class ForeignKeys {
 
     /// Does what is due now; following a key may write more rows, which may owe more.
     void settle() {
-        for (var next = next(); next != null; next = next()) {
+        var transaction = execution.transaction();
+        runAll(due);
+        transaction.tables().endWriting(children);
+        writers.clear();
+        runAll(triggers);
+        transaction.settleLocks();
+        transaction.tables().endWriting(this);
+    }
+
+    private void runAll(Deque<Runnable> waiting) {
+        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
             execution.checkCancelled();
             next.run();
         }
-        execution.transaction().settleLocks();
-        execution.transaction().tables().endWriting(this);
-    }
-
-    private @Nullable Runnable next() {
-        var next = due.poll();
-        return next == null ? triggers.poll() : next;
     }
 
     /// Null for a table without triggers: it pays nothing.
@@ -285,8 +299,16 @@ final class ForeignKeys {
                                 .isDeferred(trigger.oid(), trigger.isDeferred());
         if (isDeferred) {
             execution.env().service(Backend.class).checkNotRestricted("fire deferred trigger");
-            execution.transaction().deferred().add(trigger.oid(), table.oid(), call);
+            Runnable unlessDropped =
+                    () -> {
+                        if (present.hasTrigger(table.oid(), trigger.oid())) {
+                            call.run();
+                        }
+                    };
+            execution.transaction().deferred().add(trigger.oid(), table.oid(), unlessDropped);
         } else {
+            // Its table stays as it is until then, also one that the statement does not name.
+            execution.transaction().tables().beginWriting(this, table.oid());
             triggers.add(call);
         }
     }

@@ -61,12 +61,9 @@ final class ParentCheck {
         return nulls == 0;
     }
 
-    void check(Constraint constraint, TableLayout child, @Nullable Object[] values) {
+    void check(
+            Constraint constraint, TableLayout child, Relation parent, @Nullable Object[] values) {
         var foreign = Objects.requireNonNull(constraint.foreign());
-        var parent = execution.catalog().relation(foreign.table());
-        if (parent == null) {
-            throw new AssertionError("no table " + foreign.table());
-        }
         var layout = keys.layout(parent);
         var index = layout.keys(constraint.index());
         @Nullable Object @Nullable [] sought =

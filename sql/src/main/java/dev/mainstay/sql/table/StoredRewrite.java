@@ -18,6 +18,7 @@ import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -174,13 +175,15 @@ public final class StoredRewrite implements TableRewrite {
     private void checkParents(Relation table, Relation.Constraint constraint, Execution execution) {
         var layout = tables.layout(table, execution);
         var parents = new ParentCheck(execution, tables.foreignKeys(execution));
+        int referred = Objects.requireNonNull(constraint.foreign()).table();
+        var parent = Objects.requireNonNull(execution.catalog().relation(referred));
         forEach(
                 table,
                 execution,
                 (_, row) -> {
                     @Nullable Object[] values = ForeignKeys.values(constraint.columns(), row);
                     if (parents.isNeeded(constraint, layout, values)) {
-                        parents.check(constraint, layout, values);
+                        parents.check(constraint, layout, parent, values);
                     }
                 });
     }

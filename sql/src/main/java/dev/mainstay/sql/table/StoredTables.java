@@ -1,6 +1,5 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -68,18 +67,14 @@ public final class StoredTables implements TableAccess {
         if (step.command() == Query.Command.INSERT) {
             for (var constraint : table.constraints()) {
                 var key = constraint.foreign();
-                if (key != null && !keep(transaction, key.table())) {
+                if (key != null && !ForeignKeys.keep(transaction, key.table())) {
                     return false;
                 }
             }
         }
         return step.command() != Query.Command.DELETE
                 || catalog.referencing(table.oid()).stream()
-                        .allMatch(child -> keep(transaction, child.oid()));
-    }
-
-    private static boolean keep(Transaction transaction, int table) {
-        return transaction.kept().keepTable(table, CatalogKeys.relation(table).bytes());
+                        .allMatch(child -> ForeignKeys.keep(transaction, child.oid()));
     }
 
     @Override

@@ -219,7 +219,7 @@ public final class StoreDatabase implements Database {
 
     @Override
     public String export(Transaction transaction) {
-        return exported.add(((StoreTransaction) transaction).share());
+        return exported.add(((StoreTransaction) transaction).views.share());
     }
 
     @Override

@@ -123,14 +123,19 @@ final class StoreTransaction implements Transaction {
         views.show(command);
     }
 
+    @Override
+    public int seenCommand() {
+        return seen().command();
+    }
+
+    @Override
+    public int lastCommand() {
+        return command;
+    }
+
     /// Whether it reads what this node happens to have.
     boolean isLocal() {
         return recency.mode() == Recency.Mode.LOCAL;
-    }
-
-    /// See [Views#share].
-    SharedView share() {
-        return views.share();
     }
 
     /// Sees another one's state, before its first statement.
@@ -391,7 +396,7 @@ final class StoreTransaction implements Transaction {
     @Override
     public boolean hasCodeWritten(byte[] key) {
         var own = buffer.get(key);
-        return own != null && own.command() >= seen().command() && own.depth() > views.depth();
+        return own != null && own.firstDepthSince(seen().command()) > views.depth();
     }
 
     @Override

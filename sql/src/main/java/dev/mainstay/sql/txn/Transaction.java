@@ -88,6 +88,12 @@ public interface Transaction {
 
     void nextCommand();
 
+    /// The number of the present statement's command.
+    int seenCommand();
+
+    /// That of the newest one: higher once code within the statement has begun others.
+    int lastCommand();
+
     /// What the present statement sees, for a portal that goes on later; [#resume] returns to it.
     /// Kept until the transaction ends.
     Snapshot snapshot();
@@ -180,7 +186,7 @@ public interface Transaction {
     /// Whether the present command wrote or deleted this key, or code within it.
     boolean hasJustWritten(byte[] key);
 
-    /// Whether it was that code, as far as the row is still in memory.
+    /// Whether that code was the first, as far as the row is still in memory.
     boolean hasCodeWritten(byte[] key);
 
     /// The commit fails with 40001 unless the key's newest version is still that of `revision`, as

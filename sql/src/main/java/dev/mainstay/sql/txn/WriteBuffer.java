@@ -42,6 +42,15 @@ final class WriteBuffer {
             }
             return seen;
         }
+
+        /// The depth of the oldest version that `command` or a later one wrote; −1 for none.
+        int firstDepthSince(int command) {
+            int first = -1;
+            for (var one = this; one != null && one.command >= command; one = one.before) {
+                first = one.depth;
+            }
+            return first;
+        }
     }
 
     void write(byte[] key, byte @Nullable [] value, int command, int depth) {
