@@ -125,13 +125,13 @@ final class BulkLoad implements Rows {
 
     private static Evaluator condition(
             Relation table, @Nullable Expression where, Work work, Execution execution) {
-        if (where == null) {
-            return Expressions.condition(null, execution);
-        }
-        var analyzed =
-                analyzer(work)
-                        .analyzeExpression(where, table, ExpressionPlace.COPY_WHERE, Oids.BOOL, -1);
-        return Expressions.condition(ofRow(analyzed), execution);
+        return Expressions.condition(
+                where == null ? null : ofRow(analyze(table, where, work)), execution);
+    }
+
+    static Expr analyze(Relation table, Expression where, Work work) {
+        return analyzer(work)
+                .analyzeExpression(where, table, ExpressionPlace.COPY_WHERE, Oids.BOOL, -1);
     }
 
     private static Expr ofRow(Expr expression) {

@@ -328,6 +328,11 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
+    public void checkCondition(Relation table, Expression where, Work work) {
+        var _ = BulkLoad.analyze(table, where, work);
+    }
+
+    @Override
     public long define(Source source, Work work) {
         if (source.statement() instanceof SessionStmt upkeep) {
             keepUp(upkeep, work);

@@ -48,6 +48,27 @@ class CopyLockTest {
     }
 
     @Test
+    void aLoadWithACondition_firesTheTriggersOfItsStatementOnce() throws IOException, SQLException {
+        try (var server = DevServer.open(0);
+                var loader = Clients.connect(server)) {
+            answer(loader, "CREATE TABLE t (a int)");
+            answer(
+                    loader,
+                    "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'begin insert into"
+                        + " seen values (1); return null; end'");
+            answer(loader, "CREATE TABLE seen (n int)");
+            answer(loader, "CREATE TRIGGER note AFTER INSERT ON t EXECUTE FUNCTION note()");
+            var copies = loader.unwrap(PGConnection.class).getCopyAPI();
+
+            assertThatThrownBy(() -> copies.copyIn("COPY t FROM STDIN WHERE b > 1"))
+                    .hasMessageContaining("column \"b\" does not exist");
+            assertThat(copies.copyIn("COPY t FROM STDIN WHERE a > 1", new StringReader("1\n2\n")))
+                    .isEqualTo(1);
+            assertThat(answer(loader, "SELECT count(*) FROM seen")).isEqualTo("1");
+        }
+    }
+
+    @Test
     void aLargeLoad_firesNoTriggerOfTruncate() throws IOException, SQLException {
         try (var server = DevServer.open(0);
                 var loader = Clients.connect(server)) {

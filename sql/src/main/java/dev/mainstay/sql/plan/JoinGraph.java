@@ -137,7 +137,8 @@ final class JoinGraph {
     private void distribute(Expr condition, Place place) {
         long seen = level.bits(condition);
         if (seen == 0) {
-            if (!place.isNullable() && !Volatility.isVolatile(condition)) {
+            // Without FROM there is one row, and no table that could ask for each.
+            if (!place.isNullable() && (place.all() == 0 || !Volatility.isVolatile(condition))) {
                 gates.add(condition);
             } else {
                 add(new Clause(level, condition, place.all(), 0, 0, null));

@@ -157,9 +157,8 @@ final class CopyCommand {
             numbers.add(column.number());
         }
         if (statement.whereClause() != null) {
-            // Nothing is loaded, but its faults show before the client begins to send.
-            context.engine()
-                    .load(table, numbers, Running.NO_ROWS, statement.whereClause(), context.work());
+            // Its faults show before the client begins to send.
+            context.engine().checkCondition(table, statement.whereClause(), context.work());
         }
         var source = new ReadAhead(context.client.copyIn(options.isBinary(), columns.size()));
         var reader =

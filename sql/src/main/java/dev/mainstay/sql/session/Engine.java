@@ -78,6 +78,9 @@ public interface Engine {
             @Nullable Expression where,
             Work work);
 
+    /// Throws what [#load] would about its condition, and does nothing else.
+    void checkCondition(Relation table, Expression where, Work work);
+
     /// Carries out a statement that changes the catalog, or looks after the database. Answers the
     /// number of rows for those whose tag has one, else -1.
     long define(Source source, Work work);
