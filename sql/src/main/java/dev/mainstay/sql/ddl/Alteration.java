@@ -49,7 +49,7 @@ final class Alteration {
 
     Alteration(Ddl ddl, Relation relation) {
         this.ddl = ddl;
-        this.naming = new Naming(ddl.view());
+        this.naming = new Naming(ddl);
         this.before = relation;
         this.draft = new RelationDraft(relation);
     }

@@ -84,7 +84,7 @@ final class CreateIndex {
     }
 
     private String name(Index index, Relation table) {
-        return new Naming(ddl.view())
+        return new Naming(ddl)
                 .relation(
                         table.name(),
                         Naming.columns(IndexColumns.names(table, index)),

@@ -31,7 +31,7 @@ final class CreateTable {
 
     CreateTable(Ddl ddl) {
         this.ddl = ddl;
-        this.naming = new Naming(ddl.view());
+        this.naming = new Naming(ddl);
         this.columns = new Columns(ddl, naming);
     }
 

@@ -149,7 +149,7 @@ final class Domains {
         }
         var name =
                 given == null
-                        ? new Naming(ddl.view()).constraint(domain, null, "check", namespace, names)
+                        ? new Naming(ddl).constraint(domain, null, "check", namespace, names)
                         : given;
         return new Check(ddl.newOid(), name, text, !constraint.attributes().skipValidation());
     }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import java.nio.charset.StandardCharsets;
@@ -16,13 +15,14 @@ final class Naming {
 
     static final int NAME_MAX = 63;
 
-    private final CatalogView catalog;
+    /// Asked each time: a name that the statement has dropped is free again.
+    private final Ddl ddl;
 
     /// Names that the statement itself has given, in the same schema.
     private final Set<String> given = new HashSet<>();
 
-    Naming(CatalogView catalog) {
-        this.catalog = catalog;
+    Naming(Ddl ddl) {
+        this.ddl = ddl;
     }
 
     void give(String name) {
@@ -44,8 +44,8 @@ final class Naming {
                 label,
                 name ->
                         given.contains(name)
-                                || catalog.relation(namespace, name) != null
-                                || catalog.tableOfIndex(namespace, name) != null
+                                || ddl.view().relation(namespace, name) != null
+                                || ddl.view().tableOfIndex(namespace, name) != null
                                 || (isConstraint && hasConstraint(namespace, name)));
     }
 
@@ -79,7 +79,7 @@ final class Naming {
     }
 
     private boolean hasConstraint(int namespace, String name) {
-        for (var object : catalog.objects()) {
+        for (var object : ddl.view().objects()) {
             if (object instanceof Relation relation
                     && relation.namespace() == namespace
                     && relation.constraint(name) != null) {

@@ -212,7 +212,7 @@ final class Types {
         int namespace = ddl.creationNamespace(name);
         checkFree(namespace, name.relname());
         var draft = CreateTable.draft(ddl, namespace, name.relname(), 'c', false);
-        var columns = new Columns(ddl, new Naming(ddl.view()));
+        var columns = new Columns(ddl, new Naming(ddl));
         statement.coldeflist().forEach(column -> columns.add(draft, column));
         new NewRelations(ddl).exists(namespace, name.relname(), false);
         ddl.put(draft.build());
