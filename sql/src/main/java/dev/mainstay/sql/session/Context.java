@@ -241,6 +241,11 @@ final class Context {
             portals.commit();
             TemporarySchema.finish(this);
             listening.write();
+            var begun = block.begun();
+            if (begun != null && !begun.deferred().isEmpty()) {
+                // The last statement's may be older than that of the code within it.
+                env.forgetCatalog();
+            }
             block.commit(hasty);
         } catch (RuntimeException | Error e) {
             portals.rollbackTo(madeBefore);

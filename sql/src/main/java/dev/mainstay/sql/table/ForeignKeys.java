@@ -135,10 +135,14 @@ final class ForeignKeys {
 
     private void checkParent(Constraint constraint, TableLayout child, @Nullable Object[] values) {
         var reference = present.find(child.table().oid(), constraint);
-        var parent = reference == null ? null : present.find(foreign(reference).table());
-        if (reference != null && parent != null) {
-            parents.check(reference.constraint, child, parent, values);
+        if (reference == null) {
+            return;
         }
+        var parent = present.find(foreign(reference).table());
+        if (parent == null) {
+            throw PresentTables.changed(child.table());
+        }
+        parents.check(reference.constraint, child, parent, values);
     }
 
     void updated(TableLayout layout, @Nullable Object[] before, @Nullable Object[] now) {

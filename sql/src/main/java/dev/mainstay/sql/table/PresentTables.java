@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Locked tables as the transaction has them by now. A statement's catalog lacks what code within
@@ -55,20 +57,29 @@ final class PresentTables {
 
     /// One of its constraints; null if either was dropped.
     ForeignKeys.@Nullable Reference find(int table, Constraint constraint) {
-        var now = find(table);
-        if (now != null) {
-            for (var own : now.constraints()) {
-                if (own.oid() == constraint.oid()) {
-                    return new ForeignKeys.Reference(now, own);
-                }
-            }
-        }
-        return null;
+        var now = findWith(table, one -> own(one, constraint).isPresent());
+        return now == null
+                ? null
+                : new ForeignKeys.Reference(now, own(now, constraint).orElseThrow());
+    }
+
+    private static Optional<Constraint> own(Relation table, Constraint constraint) {
+        return table.constraints().stream().filter(own -> own.oid() == constraint.oid()).findAny();
     }
 
     boolean hasTrigger(int table, int trigger) {
-        var now = find(table);
-        return now != null && now.triggers().stream().anyMatch(own -> own.oid() == trigger);
+        return findWith(table, one -> one.triggers().stream().anyMatch(own -> own.oid() == trigger))
+                != null;
+    }
+
+    /// Only the newest descriptor can tell that a rule is gone: the catalog may be older than it.
+    private @Nullable Relation findWith(int oid, Predicate<Relation> hasRule) {
+        var now = find(oid);
+        if (now != null && hasRule.test(now)) {
+            return now;
+        }
+        var newest = newest(oid);
+        return newest != null && hasRule.test(newest.table) ? newest.table : null;
     }
 
     private @Nullable Read newest(int oid) {

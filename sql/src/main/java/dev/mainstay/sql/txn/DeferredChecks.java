@@ -27,7 +27,7 @@ public final class DeferredChecks {
         now = new State(new Deferred(constraint, table, check, now.newest), now.named, now.all);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return now.newest == null;
     }
 
