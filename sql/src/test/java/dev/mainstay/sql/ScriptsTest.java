@@ -34,6 +34,7 @@ class ScriptsTest {
                 "routines",
                 "slices",
                 "slots",
+                "subqueries",
                 "tables",
                 "transitions",
                 "triggers",

@@ -182,15 +182,17 @@ final class TableRefs {
             i++;
         }
         var open = i - t.index();
-        i = close(t, i) + 1;
-        for (; open > 0 && t.kind(i) == RPAREN; open--) {
-            i++;
+        i = close(t, i + 1) + 1;
+        for (; open > 0 && (t.kind(i) == RPAREN || Selects.isContinued(t.kind(i))); open--) {
+            i = close(t, i);
+            i += t.kind(i) == EOF ? 0 : 1;
         }
-        return open == 0 || Selects.isContinued(t.kind(i));
+        return open == 0;
     }
 
+    /// The end of the parentheses that are open at `from`.
     private static int close(Tokens t, int from) {
-        var depth = 0;
+        var depth = 1;
         var i = from;
         while (t.kind(i) != EOF) {
             depth += t.kind(i) == LPAREN ? 1 : t.kind(i) == RPAREN ? -1 : 0;

@@ -28,7 +28,8 @@ final class Scans {
         var member = level.member(entry);
         var asked = new ArrayList<Expr>();
         switch (member.entry()) {
-            case RangeEntry.Subquery source when source.isLateral() ->
+            // Also one that is not LATERAL itself: it may come from one that was, and is merged.
+            case RangeEntry.Subquery source ->
                     QueryWalk.all(
                             source.query(),
                             (node, depth) -> ask(node, member.scope(), depth, asked));
@@ -95,7 +96,11 @@ final class Scans {
             case RangeEntry.Subquery source -> {
                 var inner = new Level(level.planning, level, source.query(), scope(entry));
                 inner.pushed = pushed;
-                inner.wanted = places(columns);
+                // A column that nobody reads may be why it runs anew for each row outside.
+                boolean isWhole =
+                        source.isLateral()
+                                && References.of(source.query(), scope(entry)).isVolatile();
+                inner.wanted = isWhole ? null : places(columns);
                 yield subquery(inner, handed);
             }
             case RangeEntry.Function source -> {

@@ -97,7 +97,7 @@ final class SemiJoins {
             return null;
         }
         var inner = level.merge(query, scope);
-        var right = builder.items(inner, isNullable);
+        var right = builder.rightSide(inner, isNullable);
         var tree = attach(right, inner, where, isNullable);
         return tree instanceof JoinTree.Inner(var items, var conditions) && items.size() == 1
                 ? join(isNegated, left, items.getFirst(), conditions, written)

@@ -35,6 +35,14 @@ final class TreeBuilder {
         return items.size() == 1 ? items.getFirst() : new JoinTree.Inner(items, List.of());
     }
 
+    /// The items of a subquery that becomes the right side of a join: it has to keep a table.
+    JoinTree rightSide(Scope scope, boolean isNullable) {
+        outerJoins++;
+        var items = items(scope, isNullable);
+        outerJoins--;
+        return items;
+    }
+
     private JoinTree item(Query.FromItem item, Scope scope, boolean isNullable) {
         return switch (item) {
             case Query.FromItem.Entry e -> entry(e.entry() + scope.offset, isNullable);

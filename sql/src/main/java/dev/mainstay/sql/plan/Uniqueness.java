@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
 /// Whether a table has at most one row for given values of some columns.
@@ -50,6 +51,12 @@ final class Uniqueness {
     }
 
     private static boolean isColumn(BaseTable table, int attribute, Expr expression) {
+        if (expression instanceof Expr.Relabel label
+                && label.type() == Oids.BPCHAR
+                && label.argument().type() != Oids.BPCHAR) {
+            // Texts that differ in blanks at their end become equal.
+            return false;
+        }
         return expression instanceof Expr.Relabel label
                 ? isColumn(table, attribute, label.argument())
                 : expression instanceof Expr.Var column

@@ -1,7 +1,9 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.type.Likeness;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An expression whose types are known. `type` is the result's oid, `typmod` -1 where there is
@@ -32,7 +34,22 @@ public sealed interface Expr {
     }
 
     /// A value of `type`, null for NULL.
-    record Const(int type, int typmod, @Nullable Object value, int location) implements Expr {}
+    record Const(int type, int typmod, @Nullable Object value, int location) implements Expr {
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Const c
+                    && type == c.type
+                    && typmod == c.typmod
+                    && location == c.location
+                    && Likeness.isSame(value, c.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return (Objects.hashCode(value) * 31 + type) * 31 + location;
+        }
+    }
 
     /// Column `attribute` of entry `entry` (from 1) of the range table `levelsUp` queries outwards.
     /// Attribute 0 is the whole row; negative ones are system columns (-1 ctid, -2 xmin, -3 cmin,

@@ -5,7 +5,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.query.Expr;
-import java.util.Objects;
+import dev.mainstay.sql.type.Likeness;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a subquery in an expression, which runs again whenever what it depends on changes.
@@ -29,7 +29,7 @@ final class SubPlanRows {
         for (int i = 0; i < arguments.length; i++) {
             int parameter = subPlan.parameters().get(i);
             var value = arguments[i].value(left, right);
-            if (!Objects.equals(value, execution.parameter(parameter))) {
+            if (!Likeness.isSame(value, execution.parameter(parameter))) {
                 execution.setParameter(parameter, value);
             }
         }

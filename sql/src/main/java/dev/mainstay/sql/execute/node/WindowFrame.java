@@ -187,4 +187,9 @@ final class WindowFrame {
         }
         return at;
     }
+
+    /// They may depend on a query outside, which has gone on to its next row.
+    void forgetOffsets() {
+        areOffsetsKnown = false;
+    }
 }

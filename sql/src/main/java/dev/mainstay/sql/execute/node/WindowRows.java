@@ -99,6 +99,7 @@ final class WindowRows implements Rows {
     public void rewind() {
         row = -1;
         partition.rewind();
+        frame.forgetOffsets();
     }
 
     @Override
