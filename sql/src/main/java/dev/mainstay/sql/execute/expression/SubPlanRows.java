@@ -40,7 +40,7 @@ final class SubPlanRows {
             dependencies = new Dependencies(execution.subPlan(subPlan.plan()), execution);
         }
         // Without parameters it runs once, whatever it calls.
-        return !dependencies.isEmpty()
+        return (arguments.length > 0 || !dependencies.isEmpty())
                 && (subPlan.isVolatile() || dependencies.haveChangedSince(clock));
     }
 
