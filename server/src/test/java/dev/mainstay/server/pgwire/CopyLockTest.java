@@ -55,7 +55,7 @@ class CopyLockTest {
             answer(
                     loader,
                     "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS 'begin insert into"
-                        + " seen values (1); return null; end'");
+                            + " seen values (1); return null; end'");
             answer(loader, "CREATE TABLE seen (n int)");
             answer(loader, "CREATE TRIGGER note AFTER INSERT ON t EXECUTE FUNCTION note()");
             var copies = loader.unwrap(PGConnection.class).getCopyAPI();
