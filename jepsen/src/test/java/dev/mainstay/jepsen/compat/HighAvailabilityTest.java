@@ -40,8 +40,9 @@ class HighAvailabilityTest {
     private static final List<Integer> ALL = List.of(0, 1, 2);
     private static final String NOTE = "insert into note values (1)";
 
-    /// Where PostgreSQL answers otherwise, and how its answers end. In both the same transaction
-    /// fails; ours at its commit, where what it has read is checked.
+    /// Where PostgreSQL answers otherwise, and how its answers end. In the first case the same
+    /// transaction fails; ours at its commit, where what it has read is checked. In the others the
+    /// second DDL waits for the first.
     private static final Map<String, List<String>> POSTGRES_INSTEAD =
             Map.of(
                     "serializable, a reader that sees an impossible order of two writers",
@@ -49,7 +50,11 @@ class HighAvailabilityTest {
                             "A update account set balance = 0 where id = 1",
                             "  ! 40001 could not serialize access due to read/write dependencies"
                                     + " among transactions",
-                            "A commit"));
+                            "A commit"),
+                    "a label is renamed while old rows get it",
+                    List.of("A commit", "A select moods from badge", "  {x}"),
+                    "old rows get a label while it is renamed",
+                    List.of("B commit", "A select * from badge", "  1|5|x"));
 
     /// A routed session's FOR UPDATE is as strong as a DELETE: who inserts that key waits for it.
     private static final String ROUTED_WAITS =
