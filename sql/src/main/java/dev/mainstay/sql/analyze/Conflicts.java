@@ -8,6 +8,7 @@ import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Conditions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.BoolKind;
 import dev.mainstay.sql.query.Query;
@@ -208,7 +209,10 @@ final class Conflicts {
         var predicate =
                 StoredText.expression(
                         scope.analysis, relation, text, ExpressionKind.INDEX_PREDICATE, 0, -1);
-        return conditions(Unplaced.of(where)).containsAll(conditions(predicate));
+        var given = conditions(Unplaced.of(where));
+        return conditions(predicate).stream()
+                .allMatch(
+                        wanted -> given.stream().anyMatch(one -> Conditions.areAlike(wanted, one)));
     }
 
     private static List<Expr> conditions(Expr expression) {

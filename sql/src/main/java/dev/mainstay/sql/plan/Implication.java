@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.query.Conditions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Types;
@@ -30,7 +31,7 @@ final class Implication {
     }
 
     private static boolean follows(Expr condition, Expr known) {
-        if (condition.equals(known)) {
+        if (Conditions.areAlike(condition, known)) {
             return true;
         }
         if (known instanceof Expr.Bool e && e.kind() == Expr.BoolKind.OR) {

@@ -96,11 +96,12 @@ final class Scans {
             case RangeEntry.Subquery source -> {
                 var inner = new Level(level.planning, level, source.query(), scope(entry));
                 inner.pushed = pushed;
-                // A column that nobody reads may be why it runs anew for each row outside.
-                boolean isWhole =
-                        source.isLateral()
-                                && References.of(source.query(), scope(entry)).isVolatile();
-                inner.wanted = isWhole ? null : places(columns);
+                inner.wanted = places(columns);
+                if (source.isLateral()
+                        && References.of(source.query(), scope(entry)).isVolatile()) {
+                    // It runs anew for each row outside, though only an unread column names that.
+                    asked(entry).forEach(column -> inner.parameter(level, column));
+                }
                 yield subquery(inner, handed);
             }
             case RangeEntry.Function source -> {
