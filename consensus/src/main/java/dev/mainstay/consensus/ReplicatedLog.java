@@ -69,9 +69,9 @@ public interface ReplicatedLog extends AutoCloseable {
         return false;
     }
 
-    /// The newest term for which a leader has offered this member its place; 0 if none has.
-    default long offeredTerm() {
-        return 0;
+    /// The last time that a leader has offered this member its place.
+    default Offer offer() {
+        return Offer.NONE;
     }
 
     /// How far `member`'s log matches this leader's, or [LogIndex#NONE] if this member does not

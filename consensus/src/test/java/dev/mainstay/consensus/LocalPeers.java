@@ -106,6 +106,14 @@ public final class LocalPeers implements Peers, AutoCloseable {
     }
 
     @Override
+    public Fitness fitness(Member member) {
+        return nodes.apply(member.id())
+                .filter(_ -> !isCutFrom(member.id()))
+                .map(node -> new Fitness(false, node.log().standing().applied().value()))
+                .orElse(Fitness.UNKNOWN);
+    }
+
+    @Override
     public LogPosition fetchCheckpoint(Member leader, Path into)
             throws IOException, InterruptedException {
         var node = nodes.apply(leader.id());

@@ -159,7 +159,7 @@ public final class Node implements AutoCloseable {
                 new LeaderDesk(identity.group(), threads.eventLoop()),
                 log::commitAwaited,
                 log::leaderSilentMillis,
-                log::offeredTerm,
+                log::offer,
                 log::renew,
                 links::isFetching,
                 log::gauges);

@@ -1,6 +1,7 @@
 package dev.mainstay.server;
 
 import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
@@ -104,7 +105,7 @@ final class SqlFront implements AutoCloseable {
     /// @param desk for the others, while it is this one
     /// @param commitAwaited see [dev.mainstay.consensus.ReplicatedLog#commitAwaited]
     /// @param silentMillis see [dev.mainstay.consensus.ReplicatedLog#leaderSilentMillis]
-    /// @param offeredTerm see [dev.mainstay.consensus.ReplicatedLog#offeredTerm]
+    /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
     /// @param renew see [dev.mainstay.consensus.ReplicatedLog#renew]
     /// @param isCopying whether this node fetches the state of the leader
     /// @param gauges of the log
@@ -113,7 +114,7 @@ final class SqlFront implements AutoCloseable {
             LeaderDesk desk,
             Runnable commitAwaited,
             LongSupplier silentMillis,
-            LongSupplier offeredTerm,
+            Supplier<Offer> offer,
             Runnable renew,
             BooleanSupplier isCopying,
             Supplier<Map<String, Double>> gauges) {}
@@ -134,7 +135,7 @@ final class SqlFront implements AutoCloseable {
                 new NodeReplica(
                         gateway, formats, ties.link, promises, config.limits().requestTimeout());
         var database = new StoreDatabase(replica);
-        var chronicle = new Chronicle(gateway, ties.silentMillis, ties.offeredTerm);
+        var chronicle = new Chronicle(gateway, ties.silentMillis, ties.offer);
         var comparison = new Comparison(gateway, ties.renew);
         var cluster =
                 new NodeCluster(

@@ -75,8 +75,8 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void offered() {
-        hooks.offered();
+    public void offered(boolean isPassedOn) {
+        hooks.offered(isPassedOn);
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class MainstayRpc implements RpcType {
         void leaderDied(MemberId leader);
 
         /// The leader asks this member to stand for the next term.
-        void offered();
+        void offered(boolean isPassedOn);
 
         /// Whether a peer waits for what is committed next.
         boolean isCommitAwaited();

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.ReadIndexRounds;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +48,9 @@ final class MemberEvents
         /// See [MainstayRpc.Hooks#makeRoom].
         void makeRoom();
 
+        /// This member has won an election. Returns at once.
+        void elected();
+
         /// The member cannot go on.
         void failed(String reason, @Nullable Throwable cause);
     }
@@ -76,7 +80,7 @@ final class MemberEvents
     private volatile long commitAwaitedNanos = System.nanoTime() - COMMIT_AWAITED_NANOS;
 
     /// Written by the port's threads.
-    private volatile long offeredTerm;
+    private volatile Offer offer = Offer.NONE;
 
     private final AtomicLong committed = new AtomicLong(-1);
     private final AtomicBoolean isRemoved = new AtomicBoolean();
@@ -239,16 +243,16 @@ final class MemberEvents
     }
 
     @Override
-    public void offered() {
+    public void offered(boolean isPassedOn) {
         var server = host.current();
         if (server != null) {
-            offeredTerm = server.term() + 1;
+            offer = new Offer(server.term() + 1, isPassedOn);
         }
     }
 
-    /// See [dev.mainstay.consensus.ReplicatedLog#offeredTerm].
-    long offeredTerm() {
-        return offeredTerm;
+    /// See [dev.mainstay.consensus.ReplicatedLog#offer].
+    Offer offer() {
+        return offer;
     }
 
     @Override
@@ -295,6 +299,7 @@ final class MemberEvents
             // The candidate's vote for itself, before anything is sent as leader.
             voted();
             electionsWon.incrementAndGet();
+            host.elected();
         }
         if (leader != null) {
             installs.leaderIs(leader);

@@ -32,7 +32,7 @@ interface PeerRequests {
     default void termMayRise() {}
 
     /// The leader asks this member to stand for the next term.
-    default void offered() {}
+    default void offered(boolean isPassedOn) {}
 
     /// This member asks the others for their votes now, and has given itself its own.
     default void campaigning() {}

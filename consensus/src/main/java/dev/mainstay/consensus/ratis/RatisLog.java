@@ -16,6 +16,7 @@ import dev.mainstay.consensus.Lost.Reason;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReadIndexRounds;
@@ -46,7 +47,6 @@ public final class RatisLog implements ReplicatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
 
     private static final Duration ROUND_TIMEOUT_MAX = Duration.ofSeconds(2);
-    private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(5);
 
     private final RatisServer.Plan plan;
     private final MemberId self;
@@ -59,6 +59,8 @@ public final class RatisLog implements ReplicatedLog {
     private final Installs installs;
     private final HealthWatch health;
     private final GroupChanges changes;
+    private final Remedies remedies;
+    private final Stopgap stopgap;
     private final ElectionTimer elections;
     private final Isolation isolation;
     private final ScheduledExecutorService timer =
@@ -110,9 +112,10 @@ public final class RatisLog implements ReplicatedLog {
         this.elections = new ElectionTimer(() -> current, timer, workers, timeout);
         this.isolation =
                 new Isolation(events::silentMillis, peers::term, timeout, System::nanoTime);
+        this.stopgap = new Stopgap(events, peers::fitness, timeout);
+        this.remedies = new Remedies(plan, host, changes, checkpoints, workers);
         this.health =
-                new HealthWatch(
-                        () -> current, plan.seams().disk(), plan.settings(), new Remedies());
+                new HealthWatch(() -> current, plan.seams().disk(), plan.settings(), remedies);
     }
 
     /// Starts this member. On return it takes part in its group, or, if it joins one, waits to be
@@ -227,15 +230,15 @@ public final class RatisLog implements ReplicatedLog {
             return;
         }
         if (leader.id().equals(self)) {
-            new Remedies().stepDown("its state is not that of the others");
+            remedies.stepDown("its state is not that of the others");
         } else {
             installs.renew(leader);
         }
     }
 
     @Override
-    public long offeredTerm() {
-        return events.offeredTerm();
+    public Offer offer() {
+        return events.offer();
     }
 
     @Override
@@ -431,6 +434,25 @@ public final class RatisLog implements ReplicatedLog {
         }
 
         @Override
+        public void elected() {
+            if (!isClosing) {
+                workers.execute(this::passOnIfBehind);
+            }
+        }
+
+        private void passOnIfBehind() {
+            var server = awaitServer();
+            try {
+                // Whoever was chosen by the last leader, or by an operator, stays.
+                if (server != null && server.term() != events.offer().term()) {
+                    stopgap.lead(server);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
         public void rebuild(String why) {
             RatisLog.this.rebuild(why);
         }
@@ -439,58 +461,5 @@ public final class RatisLog implements ReplicatedLog {
         public void failed(String reason, @Nullable Throwable cause) {
             fail(reason, cause);
         }
-    }
-
-    private final class Remedies implements HealthWatch.Remedies {
-
-        @Override
-        public void handOver(String why) {
-            workers.execute(() ->
-                    tryTo(why, server -> changes.handOverForSpace(server, HAND_OVER_TIMEOUT)));
-        }
-
-        @Override
-        public void shortenLog(boolean mayWrite) {
-            if (mayWrite) {
-                checkpoints.start();
-            } else {
-                workers.execute(checkpoints::purge);
-            }
-        }
-
-        @Override
-        public void spareSpace(long bytes) {
-            plan.machine().spareSpace(bytes);
-        }
-
-        @Override
-        public void stepDown(String why) {
-            workers.execute(() -> tryTo(why, changes::stepDown));
-        }
-
-        @Override
-        public void failed(String reason) {
-            fail(reason, null);
-        }
-
-        private void tryTo(String why, Step step) {
-            var server = current;
-            if (server == null || !server.division().getInfo().isLeader()) {
-                return;
-            }
-            try {
-                step.take(server);
-                LOG.warn("{} gave leadership up: {}", self, why);
-            } catch (LogOperationException e) {
-                LOG.warn("{} could not give leadership up ({}): {}", self, why, e.getMessage());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    private interface Step {
-
-        void take(RatisServer server) throws LogOperationException, InterruptedException;
     }
 }

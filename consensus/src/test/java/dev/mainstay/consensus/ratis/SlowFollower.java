@@ -49,7 +49,7 @@ final class SlowFollower implements AutoCloseable {
                 public void leaderDied(MemberId leader) {}
 
                 @Override
-                public void offered() {}
+                public void offered(boolean isPassedOn) {}
 
                 @Override
                 public boolean isCommitAwaited() {

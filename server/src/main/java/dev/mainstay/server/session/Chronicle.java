@@ -1,6 +1,7 @@
 package dev.mainstay.server.session;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.Role;
 import dev.mainstay.consensus.Standing;
 import dev.mainstay.server.gateway.Gateway;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What has happened to the cluster: written down by whoever leads, in replicated settings
@@ -33,12 +35,10 @@ public final class Chronicle {
 
     private final Gateway gateway;
     private final LongSupplier silentMillis;
-    private final LongSupplier offeredTerm;
+    private final Supplier<Offer> offer;
 
     // What [#sample] has seen; its thread only.
-    private String followed = "";
-    private long heard;
-    private long detected;
+    private final Succession succession = new Succession();
     private long ledTerm;
 
     /// The log index at which nothing was left to be written; [#look]'s thread only.
@@ -48,11 +48,11 @@ public final class Chronicle {
     private volatile boolean isWriting;
 
     /// @param silentMillis how long a follower has heard nothing of its leader; -1 if it has none
-    /// @param offeredTerm see [dev.mainstay.consensus.ReplicatedLog#offeredTerm]
-    public Chronicle(Gateway gateway, LongSupplier silentMillis, LongSupplier offeredTerm) {
+    /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
+    public Chronicle(Gateway gateway, LongSupplier silentMillis, Supplier<Offer> offer) {
         this.gateway = gateway;
         this.silentMillis = silentMillis;
-        this.offeredTerm = offeredTerm;
+        this.offer = offer;
     }
 
     private static long now() {
@@ -74,11 +74,9 @@ public final class Chronicle {
         long silent = silentMillis.getAsLong();
         var leader = standing.leader();
         if (silent >= 0 && leader != null) {
-            followed = leader.name();
-            heard = now - silent * 1_000;
-            detected = 0;
-        } else if (standing.role() == Role.CANDIDATE && detected == 0) {
-            detected = now;
+            succession.follows(leader.name(), standing.term(), now - silent * 1_000, now);
+        } else if (standing.role() == Role.CANDIDATE) {
+            succession.stands(now);
         }
     }
 
@@ -91,22 +89,15 @@ public final class Chronicle {
         if (isKnown) {
             return;
         }
-        long began = detected == 0 ? now : detected;
-        boolean isAsked = offeredTerm.getAsLong() == standing.term();
-        var reason = followed.isEmpty() ? "start" : isAsked ? "switchover" : "failover";
-        var change =
-                new LeaderChange(
-                        followed, reason, heard, began, 0, gateway.store().position().lsn());
-        var event =
-                new Event(
-                        now, Kind.LEADER, standing.self().name(), standing.term(), reason, change);
+        var self = standing.self().name();
+        long term = standing.term();
+        long lsn = gateway.store().position().lsn();
+        var change = succession.leads(self, term, offer.get(), lsn, now);
+        var event = new Event(now, Kind.LEADER, self, term, change.reason(), change);
         var state =
                 newest == null
                         ? new PastEvent(event, voters(), Map.of())
                         : new PastEvent(event, newest.voters(), newest.settings());
-        followed = standing.self().name();
-        heard = now;
-        detected = 0;
         var name = nextName();
         write(name, state, true, () -> write(name, committed(state, change), false, () -> {}));
     }

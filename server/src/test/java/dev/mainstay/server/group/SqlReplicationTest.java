@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.route.LeaderDesk;
@@ -334,7 +335,7 @@ class SqlReplicationTest {
     private static NodeCluster cluster(LiveMember member) {
         return new NodeCluster(
                 member.gateway(),
-                new Chronicle(member.gateway(), () -> -1, () -> 0),
+                new Chronicle(member.gateway(), () -> -1, () -> Offer.NONE),
                 new Comparison(member.gateway(), () -> {}),
                 new Vitals(member.log()::gauges, Path.of(""), new CommitTimes()));
     }
@@ -351,7 +352,7 @@ class SqlReplicationTest {
     void aFollowerIsPromoted_andAllSeeIt() throws Exception {
         var old = members.awaitLeader();
         var heir = members.followersOf(old).getFirst();
-        var chronicle = new Chronicle(heir.gateway(), () -> -1, () -> 0);
+        var chronicle = new Chronicle(heir.gateway(), () -> -1, () -> Offer.NONE);
         var cluster = cluster(heir);
 
         Await.until(
@@ -381,7 +382,7 @@ class SqlReplicationTest {
                 () ->
                         members.followersOf(heir).stream()
                                 .allMatch(other ->
-                                        new Chronicle(other.gateway(), () -> -1, () -> 0)
+                                        new Chronicle(other.gateway(), () -> -1, () -> Offer.NONE)
                                                 .all().stream()
                                                         .anyMatch(event ->
                                                                 event.member()

@@ -1,0 +1,10 @@
+package dev.mainstay.consensus;
+
+/// A leader has told this member to stand for election.
+///
+/// @param term the one that it is to stand for
+/// @param isPassedOn that leader had just been elected with much to apply, and never took a write
+public record Offer(long term, boolean isPassedOn) {
+
+    public static final Offer NONE = new Offer(0, false);
+}

@@ -1,0 +1,50 @@
+package dev.mainstay.server.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.Offer;
+import dev.mainstay.sql.function.session.Cluster.LeaderChange;
+import org.junit.jupiter.api.Test;
+
+final class SuccessionTest {
+
+    private final Succession succession = new Succession();
+
+    @Test
+    void theFirstLeader_hasFollowedNobody() {
+        succession.stands(10);
+
+        assertThat(succession.leads("n0", 1, Offer.NONE, 7, 20))
+                .isEqualTo(new LeaderChange("", "start", 0, 10, 0, 7));
+    }
+
+    @Test
+    void whoIsAskedByALeaderThatServed_leadsByASwitchover() {
+        succession.follows("n1", 1, 10, 11);
+        succession.stands(20);
+        succession.stands(25);
+
+        assertThat(succession.leads("n0", 2, new Offer(2, false), 7, 30))
+                .isEqualTo(new LeaderChange("n1", "switchover", 10, 20, 0, 7));
+    }
+
+    @Test
+    void aPlaceThatIsPassedOn_isOneFailoverFromTheLeaderThatDied() {
+        succession.follows("n1", 1, 10, 11);
+        succession.stands(20);
+        succession.follows("n2", 2, 30, 31);
+        succession.follows("n2", 2, 35, 36);
+        succession.stands(40);
+
+        assertThat(succession.leads("n0", 3, new Offer(3, true), 7, 50))
+                .isEqualTo(new LeaderChange("n1", "failover", 10, 20, 0, 7));
+    }
+
+    @Test
+    void soIsOneThatWasPassedOnBetweenTwoLooks() {
+        succession.follows("n1", 1, 10, 11);
+
+        assertThat(succession.leads("n0", 3, new Offer(3, true), 7, 50))
+                .isEqualTo(new LeaderChange("n1", "failover", 10, 50, 0, 7));
+    }
+}
