@@ -41,9 +41,6 @@ public final class NodeReplica implements Replica {
     private static final long RETRY_NANOS = 5_000_000;
     private static final long LOOK_NANOS = 1_000_000;
 
-    /// For what comes within the time of a message.
-    private static final long GLANCE_NANOS = 50_000;
-
     /// Half of the shortest time that libpq gives a host.
     private static final long GUEST_NANOS = 1_000_000_000;
 
@@ -347,20 +344,21 @@ public final class NodeReplica implements Replica {
     }
 
     private void awaitRevision(long revision) {
-        long deadline = deadline();
+        long began = System.nanoTime();
         while (gateway.store().position().revision() < revision) {
-            if (deadline - System.nanoTime() < 0) {
+            if (System.nanoTime() - began > timeoutNanos) {
                 throw unavailable("this node lags behind its leader");
             }
-            LockSupport.parkNanos(GLANCE_NANOS);
+            Glances.pause(began);
         }
     }
 
     @Override
     public void catchUp() {
         var committed = gateway.standing().committed();
+        long began = System.nanoTime();
         while (gateway.standing().applied().compareTo(committed) < 0) {
-            LockSupport.parkNanos(GLANCE_NANOS);
+            Glances.pause(began);
         }
     }
 

@@ -33,6 +33,9 @@ public final class NodeLocks {
 
     private static final long LOOK_NANOS = 1_000_000;
 
+    /// All writers wait so, while the election needs the processor.
+    private static final long TURN_NANOS = 10_000_000;
+
     /// Whoever takes and gives back no lock for so long waits for its client.
     private static final long STILL_NANOS = 200_000_000;
 
@@ -132,7 +135,7 @@ public final class NodeLocks {
         private void awaitTurn() {
             while (isHeldBack() && !isLost()) {
                 table.check(owner);
-                LockSupport.parkNanos(LOOK_NANOS);
+                LockSupport.parkNanos(TURN_NANOS);
             }
             if (isLost()) {
                 throw new LostException();
