@@ -7,4 +7,9 @@ package dev.mainstay.consensus;
 public record Offer(long term, boolean isPassedOn) {
 
     public static final Offer NONE = new Offer(0, false);
+
+    /// Whether a leader that served has chosen this member for that term.
+    public boolean isSwitchoverTo(long leadingTerm) {
+        return term == leadingTerm && !isPassedOn;
+    }
 }

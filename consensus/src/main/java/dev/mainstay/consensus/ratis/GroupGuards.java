@@ -80,6 +80,11 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
+    public void standsUnasked() {
+        hooks.standsUnasked();
+    }
+
+    @Override
     public void termMayRise() {
         hooks.makeRoom();
     }

@@ -52,6 +52,9 @@ public final class MainstayRpc implements RpcType {
         /// The leader asks this member to stand for the next term.
         void offered(boolean isPassedOn);
 
+        /// See [PeerRequests#standsUnasked].
+        default void standsUnasked() {}
+
         /// Whether a peer waits for what is committed next.
         boolean isCommitAwaited();
 

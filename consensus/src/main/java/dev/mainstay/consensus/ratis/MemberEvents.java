@@ -79,7 +79,7 @@ final class MemberEvents
     /// Any thread writes, the appenders read.
     private volatile long commitAwaitedNanos = System.nanoTime() - COMMIT_AWAITED_NANOS;
 
-    /// Written by the port's threads.
+    /// Written by the port's threads, and by those of an election.
     private volatile Offer offer = Offer.NONE;
 
     private final AtomicLong committed = new AtomicLong(-1);
@@ -247,6 +247,14 @@ final class MemberEvents
         var server = host.current();
         if (server != null) {
             offer = new Offer(server.term() + 1, isPassedOn);
+        }
+    }
+
+    /// A switchover that came to nothing is not why this member may lead next.
+    @Override
+    public void standsUnasked() {
+        if (!offer.isPassedOn()) {
+            offer = Offer.NONE;
         }
     }
 

@@ -34,6 +34,9 @@ interface PeerRequests {
     /// The leader asks this member to stand for the next term.
     default void offered(boolean isPassedOn) {}
 
+    /// This member asks whether it would be elected, which one that was told to stand does not.
+    default void standsUnasked() {}
+
     /// This member asks the others for their votes now, and has given itself its own.
     default void campaigning() {}
 

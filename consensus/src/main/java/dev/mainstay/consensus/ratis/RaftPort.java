@@ -380,6 +380,7 @@ final class RaftPort implements RaftServerRpc {
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
         if (request.getPreVote()) {
+            requests.standsUnasked();
             letOthersGoFirst(request.getServerRequest());
         } else {
             requests.campaigning();

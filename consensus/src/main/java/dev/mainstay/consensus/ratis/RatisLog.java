@@ -197,6 +197,9 @@ public final class RatisLog implements ReplicatedLog {
         if (isClosing) {
             return Reason.SHUTTING_DOWN;
         }
+        if (stopgap.isOffering()) {
+            return Reason.NOT_LEADER;
+        }
         return health.hasRoomFor(footprint) ? null : Reason.DISK_FULL;
     }
 
@@ -444,7 +447,7 @@ public final class RatisLog implements ReplicatedLog {
             var server = awaitServer();
             try {
                 // Whoever was chosen by the last leader, or by an operator, stays.
-                if (server != null && server.term() != events.offer().term()) {
+                if (server != null && !events.offer().isSwitchoverTo(server.term())) {
                     stopgap.lead(server);
                 }
             } catch (InterruptedException e) {

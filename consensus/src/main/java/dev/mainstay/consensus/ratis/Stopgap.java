@@ -4,6 +4,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.Peers.Fitness;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -21,14 +22,16 @@ import org.slf4j.LoggerFactory;
 /// elected, and nobody could write until it is through.
 ///
 /// Ratis hands over only from a leader that is ready, so its last step is taken here: the heir is
-/// told to stand for election. No write has to be held back, since none is taken yet. That is an
-/// election like any other, and decides nothing but who leads. Any thread.
+/// told to stand for election. That is an election like any other, and decides nothing but who
+/// leads. Any thread.
 final class Stopgap {
 
     private static final Logger LOG = LoggerFactory.getLogger(Stopgap.class);
 
     /// Within an election timeout.
     private static final int LOOKS = 10;
+
+    private static final long LOOK_MILLIS = 10;
 
     /// An heir has no more than this part of the leader's work left.
     private static final int PART = 4;
@@ -39,6 +42,7 @@ final class Stopgap {
     private final GroupChanges.Followers followers;
     private final Function<Member, Fitness> fitness;
     private final Duration electionTimeout;
+    private final AtomicInteger offering = new AtomicInteger();
 
     /// @param fitness what another member says of itself; may block for a moment
     Stopgap(
@@ -50,25 +54,65 @@ final class Stopgap {
         this.electionTimeout = electionTimeout;
     }
 
-    /// Blocks until this member is ready, leads no more, or has passed its place on.
+    /// Whether no command may be taken, since the heir would lack it and lose its election.
+    boolean isOffering() {
+        return offering.get() > 0;
+    }
+
+    /// Blocks until this member is ready, or leads no more.
     void lead(RatisServer server) throws InterruptedException {
-        var info = server.division().getInfo();
         long term = server.term();
-        long began = System.nanoTime();
-        long first = info.getLastAppliedIndex();
+        var pace = new Pace(server);
         while (isPreparing(server, term)) {
             Thread.sleep(electionTimeout.dividedBy(LOOKS));
-            long applied = info.getLastAppliedIndex();
+            var heir = isPreparing(server, term) && pace.takesLong() ? heir(server) : null;
+            // Once more: the others may have taken their time to answer.
+            if (heir != null && pace.takesLong()) {
+                passOn(server, term, heir);
+            }
+        }
+    }
+
+    /// How fast the state takes what is committed.
+    private final class Pace {
+
+        private final RatisServer server;
+        private long began = System.nanoTime();
+        private long first;
+
+        Pace(RatisServer server) {
+            this.server = server;
+            this.first = server.division().getInfo().getLastAppliedIndex();
+        }
+
+        boolean takesLong() {
+            long applied = server.division().getInfo().getLastAppliedIndex();
             long left = server.division().getRaftLog().getLastCommittedIndex() - applied;
+            if (left <= 0) {
+                // The wait for a majority says nothing of it.
+                began = System.nanoTime();
+                first = applied;
+                return false;
+            }
             var spent = Duration.ofNanos(System.nanoTime() - began);
-            if (isPreparing(server, term)
-                    && takesLong(left, applied - first, spent, electionTimeout)) {
-                var heir = heir(server);
-                if (heir != null && isPreparing(server, term) && offer(server, heir)) {
-                    LOG.info("{} entries wait to be applied here: {} is to lead", left, heir);
-                    return;
+            return Stopgap.takesLong(left, applied - first, spent, electionTimeout);
+        }
+    }
+
+    /// Waits for half a timeout at most: a heartbeat that was on its way may end the candidacy.
+    private void passOn(RatisServer server, long term, RaftPeerId heir)
+            throws InterruptedException {
+        offering.incrementAndGet();
+        try {
+            if (isPreparing(server, term) && offer(server, heir)) {
+                LOG.info("much of the log is still to be applied here: {} is to lead", heir);
+                long end = System.nanoTime() + electionTimeout.dividedBy(2).toNanos();
+                while (server.term() == term && System.nanoTime() - end < 0) {
+                    Thread.sleep(LOOK_MILLIS);
                 }
             }
+        } finally {
+            offering.decrementAndGet();
         }
     }
 

@@ -65,7 +65,9 @@ public final class Chronicle {
         var standing = gateway.standing();
         long now = now();
         if (standing.isLeader()) {
-            if (standing.isReady() && standing.term() != ledTerm && !isWriting) {
+            if (standing.term() == ledTerm) {
+                succession.follows(standing.self().name(), ledTerm, now, now);
+            } else if (standing.isReady() && !isWriting) {
                 ledTerm = standing.term();
                 writeLeader(standing, now);
             }
@@ -92,7 +94,8 @@ public final class Chronicle {
         var self = standing.self().name();
         long term = standing.term();
         long lsn = gateway.store().position().lsn();
-        var change = succession.leads(self, term, offer.get(), lsn, now);
+        long served = newest == null ? 0 : newest.event().term();
+        var change = succession.leads(self, term, offer.get(), served, lsn, now);
         var event = new Event(now, Kind.LEADER, self, term, change.reason(), change);
         var state =
                 newest == null

@@ -17,6 +17,7 @@ final class Succession {
     private Leader last = NOBODY;
     private Leader before = NOBODY;
 
+    /// @param name of this node too, while it takes writes
     void follows(String name, long term, long heard, long now) {
         if (term != last.term) {
             stands(now);
@@ -33,15 +34,15 @@ final class Succession {
     }
 
     /// This node has begun to take writes.
-    LeaderChange leads(String name, long term, Offer offer, long lsn, long now) {
-        boolean isAsked = offer.term() == term;
+    ///
+    /// @param served the last term before this one in which a leader is known to have done so
+    LeaderChange leads(String name, long term, Offer offer, long served, long lsn, long now) {
         // Whoever has passed its place on did not end the time without writes.
-        boolean isPassedOn = isAsked && offer.isPassedOn();
-        var previous = isPassedOn && last.term == term - 1 ? before : last;
-        var reason =
-                previous.name.isEmpty()
-                        ? "start"
-                        : isAsked && !isPassedOn ? "switchover" : "failover";
+        boolean isPassedOn =
+                offer.isPassedOn() && last.term == offer.term() - 1 && last.term > served;
+        var previous = isPassedOn ? before : last;
+        var cause = offer.isSwitchoverTo(term) ? "switchover" : "failover";
+        var reason = previous.name.isEmpty() ? "start" : cause;
         before = last;
         last = new Leader(name, term, now, 0);
         long missed = previous.missed == 0 ? now : previous.missed;
