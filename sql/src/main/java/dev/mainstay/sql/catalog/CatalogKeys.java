@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -21,7 +22,7 @@ public final class CatalogKeys {
     public static final Key MESSAGES = Key.copyOf(Keyspace.CATALOG, (byte) 'M');
 
     /// Smaller ones belong to built-in objects.
-    public static final int FIRST_OID = 16384;
+    public static final int FIRST_OID = Oids.FIRST_OF_USERS;
 
     static final Key OBJECTS = Key.copyOf(Keyspace.CATALOG, (byte) 'a');
     static final Key OBJECTS_END = Key.copyOf(Keyspace.CATALOG, (byte) ('z' + 1));

@@ -5,6 +5,7 @@ import dev.mainstay.sql.plan.PlanTree;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /// What the rows of a plan depend on, so that a step knows whether it may give those again that it
@@ -19,6 +20,12 @@ public final class Dependencies {
     public Dependencies(Plan plan, Execution execution) {
         this.execution = execution;
         walk(plan, Set.of());
+    }
+
+    /// @param keys are computed from the rows, and kept with them
+    public Dependencies(Plan plan, List<Expr> keys, Execution execution) {
+        this(plan, execution);
+        keys.forEach(key -> walk(key, Set.of()));
     }
 
     /// Whether anything was set since [Execution#clock] showed `clock`.

@@ -220,9 +220,14 @@ final class JoinPaths {
     }
 
     private static boolean isLateral(Path path, long needs) {
-        return path instanceof Path.Scan scan
-                && scan.handed().isEmpty()
-                && Bits.meet(scan.needs(), needs);
+        return switch (path) {
+            case Path.Scan scan -> scan.handed().isEmpty() && Bits.meet(scan.needs(), needs);
+            case Path.Join join ->
+                    Bits.meet(join.needs(), needs)
+                            && (isLateral(join.left(), needs) || isLateral(join.right(), needs));
+            case Path.Kept kept -> isLateral(kept.input(), needs);
+            default -> false;
+        };
     }
 
     private void loop(Task task, Path left, Path right) {

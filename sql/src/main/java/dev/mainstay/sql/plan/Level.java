@@ -208,6 +208,12 @@ final class Level {
         merged.put(entry, new Merged(scope, tree, isNullable));
     }
 
+    /// Of the query that an entry was, if that is merged.
+    @Nullable Scope mergedScope(int entry) {
+        var source = merged.get(entry);
+        return source == null ? null : source.scope();
+    }
+
     /// The tables behind an entry, as a set of bits.
     long bits(int entry) {
         var placeholder = placeholder(entry);

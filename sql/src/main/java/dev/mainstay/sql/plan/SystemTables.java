@@ -1,14 +1,13 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.type.Oids;
 import java.util.Map;
 import java.util.Set;
 
 /// What is known beforehand of the relations of `pg_catalog`: they are computed, and cheap only
 /// where a key says which rows are wanted.
 final class SystemTables {
-
-    private static final int FIRST_USER_OID = 16384;
 
     private static final Map<String, Integer> ROWS =
             Map.ofEntries(
@@ -58,7 +57,7 @@ final class SystemTables {
     private SystemTables() {}
 
     static boolean isComputed(Relation relation) {
-        return (relation.oid() < FIRST_USER_OID && relation.storage() == 0)
+        return (relation.oid() < Oids.FIRST_OF_USERS && relation.storage() == 0)
                 || relation.kind() == 'S';
     }
 
@@ -80,7 +79,7 @@ final class SystemTables {
     }
 
     static boolean isKey(Relation relation, int attribute) {
-        return relation.oid() < FIRST_USER_OID
+        return relation.oid() < Oids.FIRST_OF_USERS
                 && attribute > 0
                 && relation.column(attribute).name().equals("oid");
     }

@@ -5,6 +5,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Makes a level's [JoinTree], and merges into the level what need not be a query of its own.
 final class TreeBuilder {
@@ -13,6 +14,11 @@ final class TreeBuilder {
 
     /// How many outer joins are around what is being built.
     private int outerJoins;
+
+    /// The innermost outer join around what is being built, of those that a query spells out.
+    private @Nullable Enclosing enclosing;
+
+    private record Enclosing(Query.FromItem.Join join, Scope scope) {}
 
     TreeBuilder(Level level) {
         this.level = level;
@@ -61,10 +67,15 @@ final class TreeBuilder {
         boolean nullsLeft = kind == Query.JoinKind.RIGHT || kind == Query.JoinKind.FULL;
         boolean nullsRight = kind == Query.JoinKind.LEFT || kind == Query.JoinKind.FULL;
         int around = outerJoins;
-        outerJoins += kind == Query.JoinKind.INNER ? 0 : 1;
+        var enclosed = enclosing;
+        if (kind != Query.JoinKind.INNER) {
+            outerJoins++;
+            enclosing = new Enclosing(join, scope);
+        }
         var left = item(join.left(), scope, isNullable || nullsLeft);
         var right = item(join.right(), scope, isNullable || nullsRight);
         outerJoins = around;
+        enclosing = enclosed;
         var condition = join.condition();
         if (kind == Query.JoinKind.INNER) {
             var both = new JoinTree.Inner(List.of(left, right), List.of());
@@ -86,7 +97,8 @@ final class TreeBuilder {
         return switch (member.entry()) {
             case RangeEntry.Subquery e
                     when !level.isBarrier(entry)
-                            && canMerge(e.query(), e.isLateral(), isNullable) ->
+                            && canMerge(e.query(), e.isLateral(), isNullable)
+                            && !(e.isLateral() && crossesOuterJoin(e.query(), member.scope())) ->
                     merge(entry, e.query(), member.scope(), isNullable);
             case RangeEntry.CteReference e -> {
                 var defining = member.scope().up(e.levelsUp());
@@ -102,6 +114,15 @@ final class TreeBuilder {
             }
             default -> new JoinTree.Leaf(entry);
         };
+    }
+
+    private boolean crossesOuterJoin(Query lateral, Scope scope) {
+        var around = enclosing;
+        boolean isInside =
+                around != null
+                        && around.scope().equals(scope)
+                        && Laterals.looksOutOf(lateral, around.join());
+        return isInside || Laterals.looksOutOfOwnJoin(lateral);
     }
 
     private JoinTree merge(int entry, Query query, Scope around, boolean isNullable) {

@@ -3,30 +3,37 @@ package dev.mainstay.sql.query;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.Objects;
+import java.util.stream.IntStream;
 
 /// Conditions that say the same.
 public final class Conditions {
-
-    /// Operators of users may look at the digits of a number.
-    private static final int FIRST_OF_USERS = 16_384;
 
     private Conditions() {}
 
     /// Whether they are equal but for the scale of constants that they compare with: `> 0.0` is `>
     /// 0.00`.
     public static boolean areAlike(Expr one, Expr other) {
+        if (one instanceof Expr.Bool left && other instanceof Expr.Bool right) {
+            var these = left.arguments();
+            var those = right.arguments();
+            return left.kind() == right.kind()
+                    && these.size() == those.size()
+                    && IntStream.range(0, these.size())
+                            .allMatch(i -> areAlike(these.get(i), those.get(i)));
+        }
         return one.equals(other)
                 || (isComparison(one)
                         && one.equals(ExprTree.map(other, operand -> asIn(one, operand))));
     }
 
+    /// Not by an operator of users, which may look at the digits of a number.
     private static boolean isComparison(Expr condition) {
         return switch (condition) {
             case Expr.OperatorCall call ->
                     call.type() == Oids.BOOL
                             && call.kind() != 'i'
-                            && call.operator() < FIRST_OF_USERS;
-            case Expr.ScalarArrayCall call -> call.operator() < FIRST_OF_USERS;
+                            && call.operator() < Oids.FIRST_OF_USERS;
+            case Expr.ScalarArrayCall call -> call.operator() < Oids.FIRST_OF_USERS;
             default -> false;
         };
     }

@@ -26,9 +26,6 @@ public final class TableLayout {
 
     private static final int PREFIX_BYTES = 5;
 
-    /// Types with smaller numbers are built in.
-    private static final int USERS_TYPES = 16_384;
-
     private final Relation table;
     private final List<PgType> types;
     private final NamedTypes rowTypes;
@@ -42,7 +39,7 @@ public final class TableLayout {
         @Nullable Object[] missing = new @Nullable Object[table.columns().size()];
         for (var column : table.columns()) {
             // The type of a dropped column may be gone; all that users make lie in rows as bytes.
-            boolean isGone = column.isDropped() && column.type() >= USERS_TYPES;
+            boolean isGone = column.isDropped() && column.type() >= Oids.FIRST_OF_USERS;
             var type = isGone ? Types.get(Oids.BYTEA) : typeOf.apply(column.type());
             types.add(type);
             var text = column.isDropped() ? null : column.missing();
@@ -86,7 +83,7 @@ public final class TableLayout {
     @SuppressWarnings("ReferenceEquality") // a changed type is another object
     boolean isOf(IntFunction<PgType> typeOf) {
         for (var type : types) {
-            if (type.oid() >= USERS_TYPES && typeOf.apply(type.oid()) != type) {
+            if (type.oid() >= Oids.FIRST_OF_USERS && typeOf.apply(type.oid()) != type) {
                 return false;
             }
         }

@@ -3,6 +3,9 @@ package dev.mainstay.sql.type;
 /// The oids of PostgreSQL's built-in types, which drivers have compiled in.
 public final class Oids {
 
+    /// Smaller ones belong to built-in objects, of any kind.
+    public static final int FIRST_OF_USERS = 16_384;
+
     public static final int BOOL = 16;
     public static final int BYTEA = 17;
     public static final int INTERNAL_CHAR = 18;

@@ -156,7 +156,7 @@ final class HashJoinRows implements Rows {
             return;
         }
         if (dependencies == null) {
-            dependencies = new Dependencies(join.right(), execution);
+            dependencies = new Dependencies(join.right(), join.rightKeys(), execution);
         }
         row = null;
         unmatched = -1;
