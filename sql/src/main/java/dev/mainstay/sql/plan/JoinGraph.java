@@ -141,7 +141,8 @@ final class JoinGraph {
             if (!place.isNullable() && (place.all() == 0 || !Volatility.isVolatile(condition))) {
                 gates.add(condition);
             } else {
-                add(new Clause(level, condition, place.all(), 0, 0, null));
+                // Outer joins in this place must not move above one around it, and take it along.
+                add(new Clause(level, condition, delay(place.all(), true).tables(), 0, 0, null));
             }
             return;
         }
@@ -165,7 +166,9 @@ final class JoinGraph {
         long kept = isFull ? join.left | join.right : join.left;
         var clause = new Clause(level, condition, tables, kept, delay.nullable(), null);
         joining.add(clause);
+        // Asked below an outer join inside, it would turn rows into nulls, which it may accept.
         if (!isFull
+                && !Bits.meet(delay.nullable(), join.right)
                 && clause.joins(join.left, join.right)
                 && OperatorFamilies.equalityFamily(((Expr.OperatorCall) condition).operator())
                         != 0) {
@@ -268,11 +271,20 @@ final class JoinGraph {
             if (known.region == 0) {
                 gates.add(simple);
             } else {
-                add(new Clause(level, simple, regions.get(known.region), 0, 0, known));
+                // Where a member is: the region as a whole may be joined only above its outer join.
+                add(new Clause(level, simple, someTables(known), 0, 0, known));
             }
         } else {
             add(new Clause(level, condition, seen, 0, 0, known));
         }
+    }
+
+    private long someTables(EqualityClass known) {
+        return known.members.stream()
+                .mapToLong(EqualityClass.Member::tables)
+                .filter(tables -> tables != 0)
+                .findFirst()
+                .orElse(regions.get(known.region));
     }
 
     /// The conditions that can be asked when these two sides meet, and not before.
