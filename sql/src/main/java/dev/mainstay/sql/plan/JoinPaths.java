@@ -235,7 +235,8 @@ final class JoinPaths {
         boolean isFull = task.kind() == Query.JoinKind.FULL;
         if (!isSensible(task, left, right, needs)
                 || Bits.meet(right.needs(), graph.hidden(left.tables()))
-                || (isFull && (!areConstant(task.on()) || right.needs() != 0))) {
+                || (isFull
+                        && (!areConstant(task.on()) || Bits.meet(right.needs(), left.tables())))) {
             return;
         }
         var on = right.applied().isEmpty() ? task.on() : open(task.on(), left, right);

@@ -4,6 +4,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /// What keeps a LATERAL query from being merged into the one around it: an outer join would then
 /// depend on a table that neither of its sides has.
@@ -16,12 +17,13 @@ final class Laterals {
         return names(lateral, entry -> !has(join, entry));
     }
 
-    /// Whether its FROM has an outer join, and names a table of the query around.
+    /// Whether its FROM has an outer join, and names a table of the query around there or in an
+    /// item whose columns may get there.
     static boolean looksOutOfOwnJoin(Query lateral) {
         var from = new Query();
         from.range.addAll(lateral.range);
-        from.from = lateral.from;
-        return hasOuterJoin(from) && names(from, _ -> true);
+        from.from = lateral.from.stream().flatMap(Laterals::outerJoins).toList();
+        return hasOuterJoin(lateral) && names(from, _ -> true);
     }
 
     /// @param entries of the query around
@@ -46,16 +48,19 @@ final class Laterals {
     }
 
     private static boolean hasOuterJoin(Query query) {
-        return query.from.stream().anyMatch(Laterals::hasOuterJoin)
+        return query.from.stream().flatMap(Laterals::outerJoins).findAny().isPresent()
                 || query.range.stream()
                         .anyMatch(entry ->
                                 entry instanceof RangeEntry.Subquery e && hasOuterJoin(e.query()));
     }
 
-    private static boolean hasOuterJoin(Query.FromItem item) {
-        return item instanceof Query.FromItem.Join join
-                && (join.kind() != Query.JoinKind.INNER
-                        || hasOuterJoin(join.left())
-                        || hasOuterJoin(join.right()));
+    /// The outermost ones.
+    private static Stream<Query.FromItem> outerJoins(Query.FromItem item) {
+        if (!(item instanceof Query.FromItem.Join join)) {
+            return Stream.empty();
+        }
+        return join.kind() == Query.JoinKind.INNER
+                ? Stream.concat(outerJoins(join.left()), outerJoins(join.right()))
+                : Stream.of(item);
     }
 }

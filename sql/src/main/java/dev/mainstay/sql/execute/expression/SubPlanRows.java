@@ -29,7 +29,8 @@ final class SubPlanRows {
         for (int i = 0; i < arguments.length; i++) {
             int parameter = subPlan.parameters().get(i);
             var value = arguments[i].value(left, right);
-            if (!Likeness.isSame(value, execution.parameter(parameter))) {
+            // Else a step inside would give again what it has kept, such as an order by chance.
+            if (subPlan.isVolatile() || !Likeness.isSame(value, execution.parameter(parameter))) {
                 execution.setParameter(parameter, value);
             }
         }
