@@ -1,6 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Offer;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -75,8 +76,8 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void offered(boolean isPassedOn) {
-        hooks.offered(isPassedOn);
+    public void offered(Offer offer) {
+        hooks.offered(offer);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Encryption;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.Offer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -50,7 +51,7 @@ public final class MainstayRpc implements RpcType {
         void leaderDied(MemberId leader);
 
         /// The leader asks this member to stand for the next term.
-        void offered(boolean isPassedOn);
+        void offered(Offer offer);
 
         /// See [PeerRequests#standsUnasked].
         default void standsUnasked() {}

@@ -243,11 +243,8 @@ final class MemberEvents
     }
 
     @Override
-    public void offered(boolean isPassedOn) {
-        var server = host.current();
-        if (server != null) {
-            offer = new Offer(server.term() + 1, isPassedOn);
-        }
+    public void offered(Offer offer) {
+        this.offer = offer;
     }
 
     /// A switchover that came to nothing is not why this member may lead next.

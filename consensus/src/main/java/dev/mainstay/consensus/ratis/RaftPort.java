@@ -338,7 +338,7 @@ final class RaftPort implements RaftServerRpc {
                         OwnThread.start(() -> requests.install(install));
                 case StartLeaderElectionRequestProto election -> {
                     requests.termMayRise();
-                    requests.offered(Stopgap.hasSent(election));
+                    requests.offered(Stopgap.read(election));
                     yield done(server.startLeaderElection(election));
                 }
                 default -> throw new IllegalArgumentException("nobody asks " + request);

@@ -1,10 +1,10 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.Peers.Fitness;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -42,7 +42,9 @@ final class Stopgap {
     private final GroupChanges.Followers followers;
     private final Function<Member, Fitness> fitness;
     private final Duration electionTimeout;
-    private final AtomicInteger offering = new AtomicInteger();
+
+    /// Written by whoever offers; read by proposers.
+    private volatile long offeringUntil = System.nanoTime();
 
     /// @param fitness what another member says of itself; may block for a moment
     Stopgap(
@@ -56,7 +58,7 @@ final class Stopgap {
 
     /// Whether no command may be taken, since the heir would lack it and lose its election.
     boolean isOffering() {
-        return offering.get() > 0;
+        return System.nanoTime() - offeringUntil < 0;
     }
 
     /// Blocks until this member is ready, or leads no more.
@@ -102,17 +104,16 @@ final class Stopgap {
     /// Waits for half a timeout at most: a heartbeat that was on its way may end the candidacy.
     private void passOn(RatisServer server, long term, RaftPeerId heir)
             throws InterruptedException {
-        offering.incrementAndGet();
+        offeringUntil = System.nanoTime() + electionTimeout.dividedBy(2).toNanos();
         try {
             if (isPreparing(server, term) && offer(server, heir)) {
                 LOG.info("much of the log is still to be applied here: {} is to lead", heir);
-                long end = System.nanoTime() + electionTimeout.dividedBy(2).toNanos();
-                while (server.term() == term && System.nanoTime() - end < 0) {
+                while (server.term() == term && isOffering()) {
                     Thread.sleep(LOOK_MILLIS);
                 }
             }
         } finally {
-            offering.decrementAndGet();
+            offeringUntil = System.nanoTime();
         }
     }
 
@@ -159,8 +160,11 @@ final class Stopgap {
                 && followers.silentMillis(member.id()) < electionTimeout.toMillis();
     }
 
-    static boolean hasSent(StartLeaderElectionRequestProto offer) {
-        return offer.getServerRequest().getCallId() == CALL;
+    /// What a request says, be it of this class or of Ratis. A leader's last entry is of its term.
+    static Offer read(StartLeaderElectionRequestProto request) {
+        return new Offer(
+                request.getLeaderLastEntry().getTerm() + 1,
+                request.getServerRequest().getCallId() == CALL);
     }
 
     /// Whether the heir stands for election now.

@@ -2,6 +2,7 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Offer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class SlowFollower implements AutoCloseable {
                 public void leaderDied(MemberId leader) {}
 
                 @Override
-                public void offered(boolean isPassedOn) {}
+                public void offered(Offer offer) {}
 
                 @Override
                 public boolean isCommitAwaited() {

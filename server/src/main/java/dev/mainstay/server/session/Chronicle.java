@@ -14,6 +14,7 @@ import dev.mainstay.statemachine.command.Verdict;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -47,6 +48,9 @@ public final class Chronicle {
     /// Whether an event is on its way. Volatile: ended by the event loop.
     private volatile boolean isWriting;
 
+    /// A new leader's event whose number an older one took meanwhile. Set by the event loop.
+    private volatile @Nullable Event overtaken;
+
     /// @param silentMillis how long a follower has heard nothing of its leader; -1 if it has none
     /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
     public Chronicle(Gateway gateway, LongSupplier silentMillis, Supplier<Offer> offer) {
@@ -67,6 +71,7 @@ public final class Chronicle {
         if (standing.isLeader()) {
             if (standing.term() == ledTerm) {
                 succession.follows(standing.self().name(), ledTerm, now, now);
+                writeOvertaken();
             } else if (standing.isReady() && !isWriting) {
                 ledTerm = standing.term();
                 writeLeader(standing, now);
@@ -79,6 +84,16 @@ public final class Chronicle {
             succession.follows(leader.name(), standing.term(), now - silent * 1_000, now);
         } else if (standing.role() == Role.CANDIDATE) {
             succession.stands(now);
+        }
+    }
+
+    private void writeOvertaken() {
+        var event = overtaken;
+        if (event != null && !isWriting) {
+            overtaken = null;
+            if (event.term() == ledTerm) {
+                writeLeader(event, Objects.requireNonNull(event.change()));
+            }
         }
     }
 
@@ -97,12 +112,27 @@ public final class Chronicle {
         long served = newest == null ? 0 : newest.event().term();
         var change = succession.leads(self, term, offer.get(), served, lsn, now);
         var event = new Event(now, Kind.LEADER, self, term, change.reason(), change);
+        writeLeader(event, change);
+    }
+
+    private void writeLeader(Event event, LeaderChange change) {
+        var newest = newest();
         var state =
                 newest == null
                         ? new PastEvent(event, voters(), Map.of())
                         : new PastEvent(event, newest.voters(), newest.settings());
         var name = nextName();
-        write(name, state, true, () -> write(name, committed(state, change), false, () -> {}));
+        write(
+                name,
+                state,
+                true,
+                isStored -> {
+                    if (isStored) {
+                        write(name, committed(state, change), false, _ -> {});
+                    } else {
+                        overtaken = event;
+                    }
+                });
     }
 
     private static PastEvent committed(PastEvent state, LeaderChange change) {
@@ -146,7 +176,7 @@ public final class Chronicle {
         if (change == null) {
             lookedAt = index;
         } else {
-            write(nextName(), change, true, () -> {});
+            write(nextName(), change, true, _ -> {});
         }
         forgetOldest();
     }
@@ -233,7 +263,8 @@ public final class Chronicle {
     }
 
     /// @param isNew whether nobody else may have written this one
-    private void write(String name, PastEvent state, boolean isNew, Runnable stored) {
+    /// @param decided hears whether it was stored, if that is known
+    private void write(String name, PastEvent state, boolean isNew, Consumer<Boolean> decided) {
         isWriting = true;
         put(
                 name,
@@ -241,9 +272,8 @@ public final class Chronicle {
                 isNew ? new byte[0] : null,
                 outcome -> {
                     isWriting = false;
-                    if (outcome instanceof Outcome.Applied(_, _, var result)
-                            && result.verdict() instanceof Verdict.Done) {
-                        stored.run();
+                    if (outcome instanceof Outcome.Applied(_, _, var result)) {
+                        decided.accept(result.verdict() instanceof Verdict.Done);
                     }
                 });
     }
