@@ -72,6 +72,10 @@ class SqlMembersTest {
     }
 
     private NodeProcess addVoter(int asked, int port) throws IOException, SQLException {
+        rows(asked, "select ha.add_member('%s')".formatted(raft(port)));
+        rows(asked, "select ha.remove_member('%s')".formatted(raft(port)));
+        assertThat(rows(asked, "select 1 from ha.members where role = 'announced'")).isEmpty();
+
         var command = rows(asked, "select ha.add_member('%s')".formatted(raft(port)));
         assertThat(rows(asked, "select raft_address from ha.members where role = 'announced'"))
                 .containsExactly(raft(port));

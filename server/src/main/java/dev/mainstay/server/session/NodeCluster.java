@@ -274,12 +274,22 @@ public final class NodeCluster implements Cluster {
     public List<String> announced() {
         return gateway.members().list().stream()
                 .filter(view -> view.member() == null)
-                .map(view -> String.join(",", view.peerUrls()).replace("http://", ""))
+                .map(NodeCluster::address)
                 .toList();
+    }
+
+    private static String address(Members.MemberView announced) {
+        return String.join(",", announced.peerUrls()).replace("http://", "");
     }
 
     @Override
     public void remove(String name) {
+        for (var view : gateway.members().list()) {
+            if (view.member() == null && address(view).equals(name)) {
+                change(members -> members.remove(view.number(), CHANGE_TIMEOUT));
+                return;
+            }
+        }
         change(members -> members.change(null, member(name).id(), CHANGE_TIMEOUT));
     }
 

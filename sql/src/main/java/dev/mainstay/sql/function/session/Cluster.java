@@ -54,7 +54,8 @@ public interface Cluster {
     /// Addresses of new members that have not joined yet.
     List<String> announced();
 
-    /// Takes a member away, unless those that stay have no majority then.
+    /// Takes a member away, unless those that stay have no majority then. One that is [#announced]
+    /// has no name yet, and goes by its address.
     void remove(String name);
 
     /// Has all members say what they hold at one position of the log, and waits for their answers.

@@ -88,7 +88,9 @@ public final class MemberFunctions {
 
     private static Object remove(Call call, @Nullable Object name) {
         checkMayChange(call, "remove_member");
-        cluster(call).remove(member(call, String.valueOf(name)).name());
+        var given = String.valueOf(name);
+        var cluster = cluster(call);
+        cluster.remove(cluster.announced().contains(given) ? given : member(call, given).name());
         return "";
     }
 

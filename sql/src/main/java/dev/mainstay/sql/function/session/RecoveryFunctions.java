@@ -42,7 +42,7 @@ public final class RecoveryFunctions {
                 .zero("ha_staleness", RecoveryFunctions::staleness)
                 .many("ha_switchover", RecoveryFunctions::switchOver)
                 .zero("pg_switch_wal", call -> onLeader(call, "pg_switch_wal"))
-                .one("pg_create_restore_point", (call, _) -> onLeader(call, "restore points"))
+                .one("pg_create_restore_point", (call, _) -> onLeader(call, "a restore point"))
                 .two("pg_backup_start", (call, _, _) -> onLeader(call, "pg_backup_start"));
     }
 
