@@ -17,6 +17,7 @@ import dev.mainstay.server.backup.EtcdSnapshot;
 import dev.mainstay.server.cli.Addresses;
 import dev.mainstay.server.cli.Version;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.server.group.StoreDirectory;
@@ -125,6 +126,7 @@ public final class Node implements AutoCloseable {
                         threads.eventLoop(),
                         holds);
         LOG.info("consistent recovery state reached at {}", machine.store().position());
+        checkFormat();
         var doors = OpenDoors.check(config, identity, machine.store());
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
         log = RatisLog.start(logSettings(), identity, machine, gateway.listener(), links);
@@ -140,6 +142,13 @@ public final class Node implements AutoCloseable {
         sql = SqlFront.open(config, identity, gateway, ties, doorkeeper, accounts);
         beginUpkeep(doors);
         registerGauges();
+    }
+
+    private void checkFormat() throws CannotStartException {
+        var refusal = FormatGate.refusal(machine.store());
+        if (refusal != null) {
+            throw new CannotStartException(refusal);
+        }
     }
 
     private void beginUpkeep(OpenDoors doors) {

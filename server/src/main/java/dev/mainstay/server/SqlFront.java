@@ -24,6 +24,7 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.Slots;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.StoreDatabase;
 import java.io.IOException;
@@ -244,12 +245,16 @@ final class SqlFront implements AutoCloseable {
         if (rules != null) {
             rules.look();
         }
-        formats.look();
+        var refusal = FormatGate.refusal(gateway.store());
+        if (refusal != null) {
+            Halt.now(refusal);
+        }
+        formats.advance(cluster::runningFormat);
         cluster.look();
         comparison.look();
         promises.look();
         oversee();
-        if (database.isStandby() || !formats.isOpen()) {
+        if (database.isStandby() || !formats.allows(Feature.SQL)) {
             return;
         }
         try {

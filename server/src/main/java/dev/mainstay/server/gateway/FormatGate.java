@@ -1,86 +1,127 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps what older builds cannot read out of the log until no member runs one: such a member would
-/// stop, or store something else than the others.
+/// Keeps each [Feature] out of the log until no member runs a build that lacks it: such a member
+/// would stop, or store and answer something else than the others.
 ///
-/// Each member writes the newest format that it reads into a replicated setting of its own. Whoever
-/// leads raises the group's once all voters have said enough; it never goes down. Format 1 is
-/// etcd's keys, leases and settings; 2 adds SQL's keys and transactions in parts.
+/// Each member writes the newest format that it reads into a replicated setting of its own. The
+/// leader raises the group's format to the lowest of these, replicas without a vote included. The
+/// group's format never goes down. Format 1 is etcd's keys, leases and settings.
 public final class FormatGate {
 
-    private static final int FORMAT = 2;
     private static final String GROUP = "format";
     private static final String MEMBER = "format.member.";
+
+    /// Follows the group's format from 3 on. Builds of format 2 never compare that number with
+    /// their own, but they stop with this text when the setting is not a plain number.
+    private static final String NOTICE =
+            " is the cluster's format: this build is too old for it, install a newer one";
+
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Logger LOG = LoggerFactory.getLogger(FormatGate.class);
 
     private final Gateway gateway;
 
-    /// Volatile: set once, by whoever sees it first.
-    private volatile boolean isOpen;
+    /// The group's format is at least this. Volatile: written by any thread that reads the store.
+    private volatile int known = 1;
 
     public FormatGate(Gateway gateway) {
         this.gateway = gateway;
     }
 
-    /// Whether the log may carry everything that this build writes.
-    public boolean isOpen() {
-        if (!isOpen) {
-            isOpen = read(GROUP) >= FORMAT;
-        }
-        return isOpen;
-    }
-
-    /// The newest format that this build reads.
-    public static int newest() {
-        return FORMAT;
+    /// Whether every member knows the feature, as far as this node has applied the log. Once true,
+    /// the answer stays true.
+    public boolean allows(Feature feature) {
+        return known >= feature.format() || inUse() >= feature.format();
     }
 
     /// The group's format.
     public int inUse() {
-        return read(GROUP);
+        int format = parse(setting(gateway.store(), GROUP));
+        known = format;
+        return format;
     }
 
-    /// Does what is due. To be called now and then, by one thread that may block on the disk.
-    public void look() {
-        if (isOpen()) {
+    /// Why this build must not serve the store's data; null if it may.
+    public static @Nullable String refusal(Store store) {
+        int format = parse(setting(store, GROUP));
+        return format <= Feature.NEWEST_FORMAT
+                ? null
+                : "the cluster uses format %d, but this build reads up to %d: upgrade it"
+                        .formatted(format, Feature.NEWEST_FORMAT);
+    }
+
+    /// Publishes this member's format, and on the leader raises the group's. To be called now and
+    /// then, by one thread that may block.
+    ///
+    /// @param runningFormat asks a member for the newest format that its running build reads; 0 if
+    ///   the member does not answer
+    public void advance(ToIntFunction<Member> runningFormat) {
+        var self = name(gateway.standing().self());
+        if (parse(setting(gateway.store(), self)) != Feature.NEWEST_FORMAT) {
+            write(self, Integer.toString(Feature.NEWEST_FORMAT), null);
             return;
         }
-        var self = gateway.standing().self();
-        if (read(name(self)) < FORMAT) {
-            write(name(self));
-        } else if (gateway.standing().isLeader()
-                && gateway.membership().members().stream()
-                        .allMatch(voter -> read(name(voter.id())) >= FORMAT)) {
-            LOG.info("all members read format {}: SQL can be used", FORMAT);
-            write(GROUP);
+        var stored = setting(gateway.store(), GROUP);
+        int current = parse(stored);
+        if (current >= Feature.NEWEST_FORMAT || !gateway.standing().isLeader()) {
+            return;
         }
+        int common = lowest(member -> parse(setting(gateway.store(), name(member.id()))));
+        if (common > current && current >= Feature.SQL.format()) {
+            // A member that went back to a build of format 2 has left its higher number behind.
+            common = Math.min(common, lowest(runningFormat));
+        }
+        if (common > current) {
+            LOG.info("all members read format {}: the cluster uses it from now on", common);
+            var value = common + (common > Feature.SQL.format() ? NOTICE : "");
+            write(GROUP, value, stored == null ? new byte[0] : stored);
+        }
+    }
+
+    private int lowest(ToIntFunction<Member> format) {
+        var membership = gateway.membership();
+        return Stream.of(membership.members(), membership.previous())
+                .flatMap(List::stream)
+                .distinct()
+                .mapToInt(format)
+                .min()
+                .orElse(1);
     }
 
     private static String name(MemberId member) {
         return MEMBER + HexFormat.of().toHexDigits(member.number());
     }
 
-    private int read(String name) {
-        byte @Nullable [] value;
-        try (var view = gateway.store().openReadView()) {
-            value = view.setting(name);
+    private static byte @Nullable [] setting(Store store, String name) {
+        try (var view = store.openReadView()) {
+            return view.setting(name);
         }
-        return value == null ? 1 : Integer.parseInt(new String(value, StandardCharsets.US_ASCII));
     }
 
-    private void write(String name) {
-        var value = Integer.toString(FORMAT).getBytes(StandardCharsets.US_ASCII);
-        var command = new PutSetting(gateway.newId(), gateway.since(), name, value, null);
+    private static int parse(byte @Nullable [] value) {
+        return value == null
+                ? 1
+                : Integer.parseInt(new String(value, StandardCharsets.US_ASCII).split(" ", 2)[0]);
+    }
+
+    private void write(String name, String value, byte @Nullable [] expected) {
+        var bytes = value.getBytes(StandardCharsets.US_ASCII);
+        var command = new PutSetting(gateway.newId(), gateway.since(), name, bytes, expected);
         gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, _ -> {});
     }
 }

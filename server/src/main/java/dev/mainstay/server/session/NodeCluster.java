@@ -194,6 +194,13 @@ public final class NodeCluster implements Cluster {
                         : sessions.apply(question);
     }
 
+    /// The newest format that a member's running build reads; 0 if the member does not answer.
+    public int runningFormat(Member member) {
+        var told = ask(List.of(member), OwnProgress.question()).get(member.id().name());
+        var progress = OwnProgress.decode(told);
+        return progress == null ? 0 : progress.format();
+    }
+
     @Override
     public int format() {
         return new FormatGate(gateway).inUse();

@@ -16,6 +16,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Copies;
 import dev.mainstay.sql.txn.EarlyCommits.Author;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Holder;
 import dev.mainstay.sql.txn.Proposals;
 import dev.mainstay.sql.txn.Recency;
@@ -431,10 +432,15 @@ public final class NodeReplica implements Replica {
         }
     }
 
-    /// A new cluster needs a moment until all its members have said what they read.
-    private void awaitFormat() {
+    @Override
+    public boolean allows(Feature feature) {
+        return formats.allows(feature);
+    }
+
+    @Override
+    public void awaitFormat() {
         long deadline = deadline();
-        while (!formats.isOpen()) {
+        while (!allows(Feature.SQL)) {
             if (deadline - System.nanoTime() < 0) {
                 throw unavailable("a member of the cluster runs an older version, without SQL");
             }

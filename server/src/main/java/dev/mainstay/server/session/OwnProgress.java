@@ -1,8 +1,8 @@
 package dev.mainstay.server.session;
 
-import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.sql.function.session.Cluster.Rate;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import dev.mainstay.statemachine.mvcc.Position;
@@ -50,7 +50,7 @@ record OwnProgress(
                 paused == null ? applied : paused,
                 paused == null ? gateway.stalenessMillis() : -1,
                 isCopying,
-                FormatGate.newest(),
+                Feature.NEWEST_FORMAT,
                 rate);
     }
 

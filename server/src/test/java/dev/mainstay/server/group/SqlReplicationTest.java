@@ -29,6 +29,7 @@ import dev.mainstay.sql.setting.StandbyNames;
 import dev.mainstay.sql.txn.Copies;
 import dev.mainstay.sql.txn.EarlyCommits;
 import dev.mainstay.sql.txn.EarlyCommits.Author;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.Replica;
 import dev.mainstay.sql.txn.StoreDatabase;
@@ -267,8 +268,11 @@ class SqlReplicationTest {
         Await.until(
                 "it leads, and all can read what SQL writes",
                 () -> {
-                    members.running().forEach(member -> new FormatGate(member.gateway()).look());
-                    return replica.term() != 0 && new FormatGate(old.gateway()).isOpen();
+                    members.running()
+                            .forEach(member ->
+                                    new FormatGate(member.gateway())
+                                            .advance(_ -> Feature.NEWEST_FORMAT));
+                    return replica.term() != 0 && new FormatGate(old.gateway()).allows(Feature.SQL);
                 });
         var session = new EarlyCommits();
         var promised = new ArrayList<Long>();
@@ -515,8 +519,10 @@ class SqlReplicationTest {
                     "all can read what SQL writes",
                     () -> {
                         members.running()
-                                .forEach(member -> new FormatGate(member.gateway()).look());
-                        return new FormatGate(old.gateway()).isOpen();
+                                .forEach(member ->
+                                        new FormatGate(member.gateway())
+                                                .advance(_ -> Feature.NEWEST_FORMAT));
+                        return new FormatGate(old.gateway()).allows(Feature.SQL);
                     });
             var id = new TxnId(0, replica.newId());
             List<Write> writes = List.of(new Write.Put(Key.wrap(row(number)), new byte[] {1}));

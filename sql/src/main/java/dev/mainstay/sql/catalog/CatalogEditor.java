@@ -101,10 +101,11 @@ public final class CatalogEditor {
     /// Stores an object, new or changed.
     public void put(CatalogObject object) {
         var key = object.key();
+        var value = StoredForm.encode(object, database::require);
         lock(key);
         var known = objects.put(key, object);
         claim(known, object);
-        write(key, StoredForm.encode(object));
+        write(key, value);
     }
 
     public void drop(CatalogObject object) {

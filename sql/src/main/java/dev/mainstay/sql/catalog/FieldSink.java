@@ -1,20 +1,67 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.statemachine.mvcc.ByteSink;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes an object's fields one after the other, without names: new ones come last. A nested
-/// object stands behind its length, so that it can grow too.
+/// Writes an object's fields one after the other, without names: new ones come last, behind
+/// [#since]. A nested object stands behind its length, so that it can grow too.
 final class FieldSink {
 
     private final ByteSink bytes = new ByteSink(64);
 
+    /// Hears of each feature that the object uses, and throws if the feature must not be stored.
+    private final Consumer<Feature> gate;
+
+    private final List<Section> sections = new ArrayList<>();
+
+    /// The fields from `offset` up to the next section came with `feature`.
+    private record Section(Feature feature, int offset) {}
+
+    FieldSink(Consumer<Feature> gate) {
+        this.gate = gate;
+    }
+
+    /// Every default (0, false, empty, null) is written as a zero byte, and no other value is.
+    /// Sections at the end that hold only defaults are left out, so an object that uses no new
+    /// feature has the bytes that older builds write.
     byte[] toByteArray() {
-        return bytes.toByteArray();
+        var all = bytes.toByteArray();
+        int length = all.length;
+        int end = all.length;
+        for (var section : sections.reversed()) {
+            if (IntStream.range(section.offset, end).anyMatch(at -> all[at] != 0)) {
+                gate.accept(section.feature);
+            } else if (length == end) {
+                length = section.offset;
+            }
+            end = section.offset;
+        }
+        return length == all.length ? all : Arrays.copyOf(all, length);
+    }
+
+    /// Declares that the following fields of this object came with a feature. Until the cluster
+    /// allows the feature, the object can be stored only if these fields have their defaults.
+    FieldSink since(Feature feature) {
+        sections.add(new Section(feature, bytes.size()));
+        return this;
+    }
+
+    /// Declares that an older field holds a value which came with a feature, such as a new kind.
+    FieldSink uses(Feature feature, boolean isUsed) {
+        if (isUsed) {
+            gate.accept(feature);
+        }
+        return this;
     }
 
     /// Small ones of either sign are short.
@@ -70,7 +117,7 @@ final class FieldSink {
     }
 
     private <T> FieldSink nested(T value, BiConsumer<FieldSink, T> write) {
-        var inner = new FieldSink();
+        var inner = new FieldSink(gate);
         write.accept(inner, value);
         bytes.blob(inner.toByteArray());
         return this;

@@ -2,8 +2,10 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.EnumValue;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The stored values of the catalog: a byte that says the format, then the object's fields in the
@@ -23,8 +25,9 @@ public final class StoredForm {
         return TOMBSTONE.clone();
     }
 
-    static byte[] encode(CatalogObject object) {
-        var to = new FieldSink().letter((char) FIRST);
+    /// @param gate hears of each feature that the object uses, and throws to refuse it
+    static byte[] encode(CatalogObject object, Consumer<Feature> gate) {
+        var to = new FieldSink(gate).letter((char) FIRST);
         switch (object) {
             case Relation relation -> RelationForm.write(to, relation);
             case Routine routine -> RoutineForm.write(to, routine);

@@ -69,6 +69,13 @@ public interface Database {
     /// its isolation level allows no other, whatever reads fails from now on; it can still commit.
     void expire(Transaction transaction);
 
+    /// Whether every member of the cluster knows the feature. Once true, the answer stays true.
+    /// Does not wait.
+    boolean allows(Feature feature);
+
+    /// Fails with 55000 unless the cluster [#allows] the feature.
+    void require(Feature feature);
+
     /// Of a node that does not lead.
     Replay replay();
 

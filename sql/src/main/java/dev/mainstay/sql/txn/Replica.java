@@ -19,6 +19,13 @@ public interface Replica {
     /// A view that is as new as it must be; waits for it.
     ReadView open(Recency recency);
 
+    /// See [Database#allows].
+    boolean allows(Feature feature);
+
+    /// Waits until the members of a new cluster have agreed on a format with SQL; 57P03 if they do
+    /// not.
+    default void awaitFormat() {}
+
     /// Of views that are no newer than they must be.
     Replay replay();
 

@@ -262,6 +262,26 @@ public final class StoreDatabase implements Database {
     }
 
     @Override
+    public boolean allows(Feature feature) {
+        return replica.allows(feature);
+    }
+
+    @Override
+    public void require(Feature feature) {
+        replica.awaitFormat();
+        if (!allows(feature)) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            feature.description() + " cannot be used until the upgrade is finished")
+                    .withDetail("Every member must read format %d.".formatted(feature.format()))
+                    .withHint(
+                            "Finish the upgrade: start the new version on every member, or remove"
+                                    + " the members that are gone. TABLE ha.upgrade_status lists"
+                                    + " them.");
+        }
+    }
+
+    @Override
     public Replay replay() {
         return replica.replay();
     }

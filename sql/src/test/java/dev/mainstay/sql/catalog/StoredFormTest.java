@@ -1,9 +1,12 @@
 package dev.mainstay.sql.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import dev.mainstay.sql.txn.Feature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +58,8 @@ class StoredFormTest {
         for (var list : objects) {
             for (var object : list) {
                 var key = object.key().toByteArray();
-                assertThat(StoredForm.decode(key, StoredForm.encode(object), 0)).isEqualTo(object);
+                assertThat(StoredForm.decode(key, StoredForm.encode(object, _ -> {}), 0))
+                        .isEqualTo(object);
             }
         }
     }
@@ -81,6 +85,24 @@ class StoredFormTest {
         assertThat(lines).isEqualTo(lines("stored-form.golden"));
     }
 
+    @Test
+    void newerFields_atTheirDefaults_needNoFeature_andTakeNoBytes() {
+        var sink = new FieldSink(feature -> fail("needs " + feature)).number(0).since(Feature.SQL);
+        sink.number(0).flag(false).text("").optional(null).numbers(List.of()).texts(Map.of());
+        assertThat(sink.uses(Feature.SQL, false).toByteArray()).containsExactly(0);
+    }
+
+    @Test
+    void aNewerField_thatIsSet_asksTheGate_alsoInANestedObject() {
+        var asked = new ArrayList<Feature>();
+        var bytes =
+                new FieldSink(asked::add)
+                        .list(List.of(""), (to, text) -> to.since(Feature.SQL).optional(text))
+                        .toByteArray();
+        assertThat(asked).containsExactly(Feature.SQL);
+        assertThat(bytes).containsExactly(1, 2, 1, 0);
+    }
+
     /// What came later has the value that its absence means.
     @Test
     void bytes_ofOlderReleases_areRead() throws IOException {
@@ -103,6 +125,8 @@ class StoredFormTest {
 
     private static String golden(CatalogObject object) {
         var hex = HexFormat.of();
-        return hex.formatHex(object.key().bytes()) + "=" + hex.formatHex(StoredForm.encode(object));
+        return hex.formatHex(object.key().bytes())
+                + "="
+                + hex.formatHex(StoredForm.encode(object, feature -> fail("needs " + feature)));
     }
 }

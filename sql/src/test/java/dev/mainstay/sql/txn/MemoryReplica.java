@@ -43,6 +43,9 @@ public final class MemoryReplica implements Replica {
     /// Volatile: set by tests.
     private volatile long term;
 
+    /// Volatile: set by tests.
+    private volatile int format = Feature.NEWEST_FORMAT;
+
     /// See [#loseMajority]. Guarded by itself: what was promised since.
     private final List<Held> held = new ArrayList<>();
 
@@ -83,6 +86,16 @@ public final class MemoryReplica implements Replica {
         var database = new StoreDatabase(this);
         locks = database.locks();
         return database;
+    }
+
+    /// Sets the group's format as this node sees it, as during an upgrade.
+    public void setFormat(int format) {
+        this.format = format;
+    }
+
+    @Override
+    public boolean allows(Feature feature) {
+        return feature.format() <= format;
     }
 
     /// By which way places in the locks of the leader are had, if not directly.

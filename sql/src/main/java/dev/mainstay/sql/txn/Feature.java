@@ -1,0 +1,31 @@
+package dev.mainstay.sql.txn;
+
+/// Something that a node of an older build would refuse or misread, with the format that introduces
+/// it. A feature may be used once the group's format has reached that number: see
+/// [Database#allows]. The number of a released feature never changes.
+public enum Feature {
+    /// SQL's keys, transactions in parts, and everything else that the first release with SQL does.
+    SQL(2, "SQL"),
+    ;
+
+    /// The newest format that this build reads. A new feature takes this number until a build with
+    /// it is released; the first feature after a release raises it.
+    public static final int NEWEST_FORMAT = 3;
+
+    private final int format;
+    private final String description;
+
+    /// @param description the subject of the error "… cannot be used until the upgrade is finished"
+    Feature(int format, String description) {
+        this.format = format;
+        this.description = description;
+    }
+
+    public int format() {
+        return format;
+    }
+
+    public String description() {
+        return description;
+    }
+}
