@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A client of PostgreSQL's simple protocol that keeps what drivers hide: types, tags, all that an
-/// error says.
-final class SqlClient implements AutoCloseable {
+/// A client of PostgreSQL's protocol that keeps what drivers hide: types, tags, all that an error
+/// says.
+public final class SqlClient implements AutoCloseable {
 
     private static final int PROTOCOL = 196_608;
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -24,7 +24,7 @@ final class SqlClient implements AutoCloseable {
     ///
     /// @param columns name and type oid
     /// @param error by the letters of the protocol; empty if it went well
-    record Answer(
+    public record Answer(
             List<String> columns,
             List<String> rows,
             String tag,
@@ -35,12 +35,12 @@ final class SqlClient implements AutoCloseable {
     private final DataInputStream in;
     private final DataOutputStream out;
 
-    SqlClient(int port, String database, Map<String, String> settings) throws IOException {
+    public SqlClient(int port, String database, Map<String, String> settings) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(new java.io.BufferedInputStream(socket.getInputStream()));
-        out = new DataOutputStream(socket.getOutputStream());
+        out = new DataOutputStream(new java.io.BufferedOutputStream(socket.getOutputStream()));
         var body = new ByteArrayOutputStream();
         body.write(ByteBuffer.allocate(4).putInt(PROTOCOL).array());
         var all = new TreeMap<>(settings);
@@ -53,6 +53,7 @@ final class SqlClient implements AutoCloseable {
         body.write(0);
         out.writeInt(body.size() + 4);
         out.write(body.toByteArray());
+        out.flush();
         var signedOn = read();
         if (!signedOn.error.isEmpty()) {
             throw new IOException("cannot sign on: " + signedOn.error);
@@ -64,12 +65,38 @@ final class SqlClient implements AutoCloseable {
     }
 
     /// Sends one statement; the answer is that of its last part.
-    Answer run(String statement) throws IOException {
-        var body = text(statement);
-        out.writeByte('Q');
+    public Answer run(String statement) throws IOException {
+        send('Q', text(statement));
+        out.flush();
+        return read();
+    }
+
+    /// Sends one statement by the extended protocol. The server infers the parameters' types.
+    public Answer run(String statement, List<String> parameters) throws IOException {
+        send('P', text("\0" + statement + "\0\0"));
+        var bytes = new ByteArrayOutputStream();
+        var bind = new DataOutputStream(bytes);
+        // The unnamed portal, the unnamed statement, and no format codes.
+        bind.writeInt(0);
+        bind.writeShort(parameters.size());
+        for (var parameter : parameters) {
+            var value = parameter.getBytes(StandardCharsets.UTF_8);
+            bind.writeInt(value.length);
+            bind.write(value);
+        }
+        bind.writeShort(0);
+        send('B', bytes.toByteArray());
+        send('D', text("P"));
+        send('E', new byte[5]);
+        send('S', new byte[0]);
+        out.flush();
+        return read();
+    }
+
+    private void send(char kind, byte[] body) throws IOException {
+        out.writeByte(kind);
         out.writeInt(body.length + 4);
         out.write(body);
-        return read();
     }
 
     private Answer read() throws IOException {
@@ -105,10 +132,8 @@ final class SqlClient implements AutoCloseable {
     }
 
     private void fail(String why) throws IOException {
-        var body = text(why);
-        out.writeByte('f');
-        out.writeInt(body.length + 4);
-        out.write(body);
+        send('f', text(why));
+        out.flush();
     }
 
     private static String column(ByteBuffer body) {
