@@ -19,6 +19,7 @@ class ScriptsTest {
     @ValueSource(
             strings = {
                 "alterations",
+                "completion",
                 "cursors",
                 "functions",
                 "instead",

@@ -39,6 +39,7 @@ final class Views {
 
     void create(ViewStmt statement) {
         var query = analyze(statement.query());
+        checkNoWritingCte(query, "views must not contain");
         var columns = columns(query, statement.aliases(), "view");
         var name = statement.view();
         if (name.relpersistence() != 't' && usesTemporary(query)) {
@@ -58,6 +59,13 @@ final class Views {
         options(draft, statement);
         checkOption(draft.options.get("check_option"), query);
         ddl.put(draft.build());
+    }
+
+    private static void checkNoWritingCte(Query query, String refusal) {
+        if (query.ctes.stream().anyMatch(cte -> cte.query().command != Query.Command.SELECT)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, refusal + " data-modifying statements in WITH");
+        }
     }
 
     private boolean usesTemporary(Query query) {
@@ -210,6 +218,9 @@ final class Views {
             return -1;
         }
         var query = analyze(select);
+        if (statement.objtype() == ObjectType.MATVIEW) {
+            checkNoWritingCte(query, "materialized views must not use");
+        }
         if (!into.skipData()) {
             ddl.permissions().check(query);
         }

@@ -85,20 +85,25 @@ final class Statement extends Step {
         @Nullable Object @Nullable [] row = next(answer);
         @Nullable Object @Nullable [] first = row == null ? null : row.clone();
         long count = row == null ? 0 : 1;
-        boolean isSingle = into.isStrict() || answer.isChange();
+        boolean isDynamic = title.equals("EXECUTE");
+        boolean isSingle = into.isStrict() || (answer.isChange() && !isDynamic);
         if (row != null && isSingle && next(answer) != null) {
             var error =
                     new SqlException(SqlState.TOO_MANY_ROWS, "query returned more than one row");
-            throw title.equals("EXECUTE")
+            throw isDynamic
                     ? error
                     : error.withHint("Make sure the query returns a single row, or use LIMIT 1.");
         }
         if (row == null && into.isStrict()) {
             throw new SqlException(SqlState.NO_DATA_FOUND, "query returned no rows");
         }
+        // EXECUTE runs its query to the end, whereas SELECT INTO stops at the first row.
+        while (isDynamic && next(answer) != null) {
+            count++;
+        }
         into.set(frame, columns, first);
         frame.rowCount = count;
-        if (!title.equals("EXECUTE")) {
+        if (!isDynamic) {
             frame.set(found, count > 0);
         }
     }

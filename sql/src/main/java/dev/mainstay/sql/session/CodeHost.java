@@ -78,10 +78,7 @@ final class CodeHost implements Host {
         if (running.columns() == null) {
             return new Answer(null, running.rows(), running.isCounted(), isChange);
         }
-        var rows =
-                isChange
-                        ? KeptAnswer.all(running.rows())
-                        : isLasting ? kept(running.rows()) : running.rows();
+        var rows = isLasting ? kept(running.rows()) : running.rows();
         return new Answer(ready.columns, rows, running.isCounted(), isChange);
     }
 

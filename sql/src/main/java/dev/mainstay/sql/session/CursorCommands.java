@@ -38,6 +38,11 @@ final class CursorCommands {
             context.state.checkNotRestricted("create a cursor WITH HOLD");
         }
         check(statement);
+        if (!context.isInside() && hasWritingCte(statement.query())) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "DECLARE CURSOR must not contain data-modifying statements in WITH");
+        }
         var isScroll = statement.isScroll() ? Boolean.TRUE : statement.isNoScroll() ? false : null;
         var query = query(statement, compiled);
         var portal =
@@ -71,6 +76,13 @@ final class CursorCommands {
                 prepared.columns(),
                 compiled.path(),
                 compiled.variables());
+    }
+
+    /// PL/pgSQL may open a cursor for such a query, but a client may not declare one.
+    private static boolean hasWritingCte(SelectStmt query) {
+        var with = query.withClause();
+        return with != null
+                && with.ctes().stream().anyMatch(cte -> !(cte.ctequery() instanceof SelectStmt));
     }
 
     private static void check(DeclareCursorStmt statement) {

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Footprint;
 import java.util.ArrayList;
@@ -34,17 +33,6 @@ final class KeptAnswer implements Rows {
             kept.view = transaction.snapshot();
         }
         return kept;
-    }
-
-    /// All of them, before anything else runs.
-    static Rows all(Rows source) {
-        var store = new RowStore(BATCH_BYTES);
-        try (source) {
-            for (var row = source.next(); row != null; row = source.next()) {
-                store.add(row);
-            }
-        }
-        return new Stored(store, store.read());
     }
 
     boolean isOver() {
@@ -104,23 +92,5 @@ final class KeptAnswer implements Rows {
     public void close() {
         isOver = true;
         source.close();
-    }
-
-    private record Stored(RowStore store, RowStore.Reader rows) implements Rows {
-
-        @Override
-        public @Nullable Object @Nullable [] next() {
-            return rows.next();
-        }
-
-        @Override
-        public void rewind() {
-            rows.rewind();
-        }
-
-        @Override
-        public void close() {
-            store.close();
-        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.error.SqlException;
@@ -255,7 +254,7 @@ final class PortalRunner {
         long begun = System.nanoTime();
         try {
             if (portal.running() == null) {
-                start(portal, max);
+                start(portal);
             } else {
                 portal.checkUsable();
                 context.resume(portal);
@@ -272,25 +271,13 @@ final class PortalRunner {
         }
     }
 
-    private void start(Portal portal, long max) {
+    private void start(Portal portal) {
         var compiled = portal.compiled;
         var plan = compiled.prepared();
         if (plan != null && portal.statement != context.statement()) {
             context.beginStatement(plan.readsTables());
         }
-        var running = runner.start(compiled, portal.arguments);
-        boolean isQuery = compiled.source().statement() instanceof SelectStmt;
-        portal.start(max > 0 && !isQuery && running.columns() != null ? all(running) : running);
-    }
-
-    /// What changes rows is done before its first row is sent, however few are asked for.
-    private static Running all(Running running) {
-        var columns = running.columns();
-        if (columns == null) {
-            return running;
-        }
-        return new Running(
-                columns, KeptAnswer.all(running.rows()), running.tag(), true, Running.TEXT);
+        portal.start(runner.start(compiled, portal.arguments));
     }
 
     /// False if there may be more.

@@ -13,17 +13,18 @@ public final class Executor {
     private Executor() {}
 
     /// The rows that a statement gives; nothing is done before the first is asked for. Close them,
-    /// then the execution.
+    /// then the execution. A statement that writes runs to its end before it gives a row.
     public static Rows open(Plan.Statement statement, Execution execution) {
         execution.begin(statement, Executor::open);
-        var root = execution.open(statement.root());
         var writing = new ArrayList<Integer>();
         for (int i = 0; i < statement.subPlans().size(); i++) {
             if (statement.subPlans().get(i) instanceof Plan.Modify) {
                 writing.add(i);
             }
         }
-        return writing.isEmpty() ? root : new FinishingRows(root, writing, execution);
+        return writing.isEmpty() && !(statement.root() instanceof Plan.Modify)
+                ? execution.open(statement.root())
+                : new CompletedRows(statement.root(), writing, execution);
     }
 
     private static Rows open(Plan plan, Execution execution) {
