@@ -1,0 +1,243 @@
+package dev.mainstay.jepsen.schedules;
+
+import dev.mainstay.jepsen.schedules.ScheduleVerdict.Accepted;
+import dev.mainstay.jepsen.schedules.ScheduleVerdict.Finding;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Runs one schedule on both servers in lockstep, and judges the first difference.
+///
+/// After a difference the servers are in different states, so the comparison ends there. If the
+/// difference is a serialization failure, Mainstay runs the remaining steps alone, and what it has
+/// committed must have a serial order.
+final class ScheduleComparison {
+    private final SqlNodes postgres;
+    private final SqlNodes mainstay;
+    private final SqlSchedule schedule;
+    private final Pace pace;
+    private final List<ScheduleStep> remaining;
+    private final Map<Character, ScheduleStep> latestSteps = new HashMap<>();
+    private final SerialHistory history = new SerialHistory();
+    private final StringBuilder transcript = new StringBuilder();
+
+    /// The sessions that wait on PostgreSQL.
+    private Set<Character> waiting = Set.of();
+
+    private boolean hasWaited;
+
+    /// A choice that the servers have had, and whose effect may show at any later step.
+    private Optional<Accepted> earlierChoice = Optional.empty();
+
+    private ScheduleComparison(
+            SqlNodes postgres, SqlNodes mainstay, SqlSchedule schedule, Pace pace) {
+        this.postgres = postgres;
+        this.mainstay = mainstay;
+        this.schedule = schedule;
+        this.pace = pace;
+        remaining = schedule.stepsToTheEnd();
+    }
+
+    static ScheduleVerdict compare(
+            SqlNodes postgres, SqlNodes mainstay, SqlSchedule schedule, Pace pace)
+            throws IOException {
+        return new ScheduleComparison(postgres, mainstay, schedule, pace).run();
+    }
+
+    private ScheduleVerdict run() throws IOException {
+        ScheduleVerdict verdict = Accepted.EQUAL;
+        var needsSerialOrder = false;
+        try (var tested = new ScheduleSessions(mainstay, schedule)) {
+            try (var reference = new ScheduleSessions(postgres, schedule)) {
+                while (verdict == Accepted.EQUAL && !remaining.isEmpty()) {
+                    verdict = compareStep(takeNext(reference).orElseThrow(), reference, tested);
+                }
+            }
+            if (verdict == Accepted.STRICTER_SERIALIZABLE
+                    || verdict == Accepted.LATER_SERIALIZATION_FAILURE) {
+                needsSerialOrder = SerialHistory.canCheck(schedule) && finishAlone(tested);
+            }
+        }
+        if (needsSerialOrder && !history.hasSerialOrder(postgres, mainstay.contents())) {
+            return finding("no serial order explains what was committed", "");
+        }
+        return verdict == Accepted.EQUAL ? compareContents() : verdict;
+    }
+
+    private Optional<ScheduleStep> takeNext(ScheduleSessions sessions) {
+        var next =
+                remaining.stream().filter(step -> !sessions.isWaiting(step.session())).findFirst();
+        next.ifPresent(step -> {
+            remaining.remove(step);
+            latestSteps.put(step.session(), step);
+            history.started(step);
+            transcript.append(step).append('\n');
+        });
+        return next;
+    }
+
+    private ScheduleVerdict compareStep(
+            ScheduleStep step, ScheduleSessions reference, ScheduleSessions tested)
+            throws IOException {
+        reference.start(step);
+        var expected = reference.settleExactly();
+        noteChoices(step, expected);
+        tested.start(step);
+        var actual = tested.settle(waiting, pace);
+        hasWaited |= !waiting.isEmpty() || actual.containsValue(StepOutcome.WAITS);
+        var differing = new TreeSet<Character>();
+        expected.forEach((session, outcome) -> {
+            var other = outcomeOf(session, actual);
+            if (!outcome.agreesWith(other)) {
+                differing.add(session);
+                note(session, "PostgreSQL: " + outcome);
+                note(session, "Mainstay:   " + other);
+            } else if (session == step.session() || !outcome.isWaiting()) {
+                note(session, outcome.toString());
+            }
+        });
+        var verdict = differing.isEmpty() ? Accepted.EQUAL : judge(differing, expected, actual);
+        actual.forEach(history::answered);
+        return verdict;
+    }
+
+    private void noteChoices(ScheduleStep step, Map<Character, StepOutcome> expected) {
+        // A step that waits itself can wake the others only by closing a deadlock.
+        if (waiting.size() > 1
+                && (step.endsTransaction()
+                        || step.text().startsWith("rollback to")
+                        || expected.values().stream().anyMatch(StepOutcome::isError)
+                        || waiting.stream()
+                                .anyMatch(session -> !outcomeOf(session, expected).isWaiting()))) {
+            earlierChoice = Optional.of(Accepted.ORDER_OF_WAITERS);
+        }
+        if (!step.endsTransaction()
+                && !step.equals(ScheduleStep.SWITCHOVER)
+                && waiting.stream().anyMatch(session -> latestStep(session).hasFreeLockOrder())) {
+            earlierChoice = Optional.of(Accepted.ORDER_OF_LOCKS);
+        }
+        waiting =
+                expected.keySet().stream()
+                        .filter(session -> outcomeOf(session, expected).isWaiting())
+                        .collect(Collectors.toSet());
+    }
+
+    private ScheduleVerdict judge(
+            SortedSet<Character> differing,
+            Map<Character, StepOutcome> expected,
+            Map<Character, StepOutcome> actual) {
+        if (!failedWith("XX000", expected).isEmpty()) {
+            return Accepted.POSTGRES_FAILED;
+        }
+        var isBroken =
+                actual.containsValue(StepOutcome.HANGS) || !failedWith("XX000", actual).isEmpty();
+        var reason =
+                isBroken ? Optional.<Accepted>empty() : reasonToAccept(differing, expected, actual);
+        if (reason.isPresent()) {
+            return reason.get();
+        }
+        char session = differing.first();
+        return finding(
+                "%s instead of %s"
+                        .formatted(
+                                outcomeOf(session, actual).status(),
+                                outcomeOf(session, expected).status()),
+                latestStep(session).text());
+    }
+
+    private Optional<Accepted> reasonToAccept(
+            Set<Character> differing,
+            Map<Character, StepOutcome> expected,
+            Map<Character, StepOutcome> actual) {
+        var victims = failedWith("40P01", expected);
+        var otherVictims = failedWith("40P01", actual);
+        if (!victims.isEmpty() && !otherVictims.isEmpty() && !victims.equals(otherVictims)) {
+            return Optional.of(Accepted.OTHER_DEADLOCK_VICTIM);
+        }
+        for (char session : differing) {
+            var one = outcomeOf(session, expected);
+            var other = outcomeOf(session, actual);
+            if (history.isSerializableBesideOthers(session) && other.isError("40001")) {
+                return Optional.of(Accepted.STRICTER_SERIALIZABLE);
+            }
+            // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.
+            if (one.isError("40001") && one.message().contains("read/write dependencies")) {
+                return Optional.of(Accepted.LATER_SERIALIZATION_FAILURE);
+            }
+            if (latestStep(session).hasFreeLockOrder() && isStopped(one) && isStopped(other)) {
+                return Optional.of(Accepted.ORDER_OF_LOCKS);
+            }
+        }
+        return earlierChoice;
+    }
+
+    /// Returns whether all steps have finished.
+    private boolean finishAlone(ScheduleSessions tested) throws IOException {
+        transcript.append("-- Mainstay goes on alone.\n");
+        for (var next = takeNext(tested); next.isPresent(); next = takeNext(tested)) {
+            tested.start(next.get());
+            tested.settle(Set.of(), Pace.QUICK)
+                    .forEach((session, outcome) -> {
+                        history.answered(session, outcome);
+                        note(session, outcome.toString());
+                    });
+        }
+        return schedule.sessions().stream().noneMatch(tested::isWaiting);
+    }
+
+    private ScheduleVerdict compareContents() throws IOException {
+        var expected = postgres.contents();
+        var actual = mainstay.contents();
+        if (expected.equals(actual)) {
+            return Accepted.EQUAL;
+        }
+        if (earlierChoice.isPresent()) {
+            return earlierChoice.get();
+        }
+        transcript.append("at the end\n");
+        note('*', "only PostgreSQL has " + without(expected, actual));
+        note('*', "only Mainstay has   " + without(actual, expected));
+        return finding("other tables or catalog at the end", "");
+    }
+
+    private static List<String> without(List<String> facts, List<String> others) {
+        var left = new ArrayList<>(facts);
+        others.forEach(left::remove);
+        return left;
+    }
+
+    private static boolean isStopped(StepOutcome outcome) {
+        return outcome.isWaiting() || outcome.isError();
+    }
+
+    private static Set<Character> failedWith(
+            String sqlState, Map<Character, StepOutcome> outcomes) {
+        return outcomes.keySet().stream()
+                .filter(session -> outcomeOf(session, outcomes).isError(sqlState))
+                .collect(Collectors.toSet());
+    }
+
+    private static StepOutcome outcomeOf(char session, Map<Character, StepOutcome> outcomes) {
+        return Objects.requireNonNull(outcomes.get(session));
+    }
+
+    private ScheduleStep latestStep(char session) {
+        return Objects.requireNonNull(latestSteps.get(session));
+    }
+
+    private void note(char session, String text) {
+        transcript.append("      ").append(session).append(": ").append(text).append('\n');
+    }
+
+    private Finding finding(String kind, String statement) {
+        return new Finding(kind, statement, hasWaited, transcript.toString());
+    }
+}

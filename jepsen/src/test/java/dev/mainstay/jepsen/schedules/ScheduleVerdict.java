@@ -1,0 +1,30 @@
+package dev.mainstay.jepsen.schedules;
+
+/// What the comparison of one schedule has shown.
+sealed interface ScheduleVerdict {
+    /// The outcomes are equal, or this is the reason why they may differ.
+    enum Accepted implements ScheduleVerdict {
+        EQUAL,
+        /// Both servers found the deadlock, and chose different victims.
+        OTHER_DEADLOCK_VICTIM,
+        /// Two waiting sessions were woken together, and either may go first.
+        ORDER_OF_WAITERS,
+        /// A statement was stopped between locks that it may take in any order.
+        ORDER_OF_LOCKS,
+        /// PostgreSQL gave XX000, as it does for some concurrent DDL.
+        POSTGRES_FAILED,
+        /// Mainstay failed a SERIALIZABLE transaction with 40001 where PostgreSQL did not.
+        STRICTER_SERIALIZABLE,
+        /// PostgreSQL failed a SERIALIZABLE transaction at a step that Mainstay let pass.
+        LATER_SERIALIZATION_FAILURE
+    }
+
+    /// An outcome that PostgreSQL could not give.
+    ///
+    /// @param kind the two statuses that differ, which shrinking preserves
+    /// @param statement the step at which they differ
+    /// @param involvesWait whether a session had waited by then, so that the pace may be the cause
+    /// @param transcript the outcomes of both servers, step by step
+    record Finding(String kind, String statement, boolean involvesWait, String transcript)
+            implements ScheduleVerdict {}
+}

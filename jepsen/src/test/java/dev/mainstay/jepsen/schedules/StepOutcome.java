@@ -1,0 +1,46 @@
+package dev.mainstay.jepsen.schedules;
+
+import java.util.List;
+
+/// What became of a step so far.
+///
+/// @param status the command tag, `ERROR` with the SQLSTATE, or that the step has not finished
+/// @param rows sorted, since their order is the server's choice
+/// @param message of an error; it is shown, but not compared
+record StepOutcome(String status, List<String> rows, String message) {
+    static final StepOutcome WAITS = success("waits", List.of());
+
+    /// The step has not finished, although the server does not show it waiting for a lock.
+    static final StepOutcome HANGS = success("hangs", List.of());
+
+    private static final String ERROR = "ERROR ";
+
+    static StepOutcome success(String tag, List<String> rows) {
+        return new StepOutcome(tag, rows.stream().sorted().toList(), "");
+    }
+
+    static StepOutcome error(String sqlState, String message) {
+        return new StepOutcome(ERROR + sqlState, List.of(), message);
+    }
+
+    boolean isError() {
+        return status.startsWith(ERROR);
+    }
+
+    boolean isError(String sqlState) {
+        return status.equals(ERROR + sqlState);
+    }
+
+    boolean isWaiting() {
+        return equals(WAITS);
+    }
+
+    boolean agreesWith(StepOutcome other) {
+        return status.equals(other.status) && rows.equals(other.rows);
+    }
+
+    @Override
+    public String toString() {
+        return (status + " " + (rows.isEmpty() ? message : rows)).strip();
+    }
+}
