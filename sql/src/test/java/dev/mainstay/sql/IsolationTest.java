@@ -18,6 +18,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What sessions that work at the same time see of each other, at each isolation level, against
 /// what PostgreSQL 15 answers: `A update …` is a statement of session A; `waits` stands where its
@@ -34,9 +36,10 @@ class IsolationTest {
             create table entry (id int primary key, account int references account);
             """;
 
-    @Test
-    void answers_areThoseOfPostgres() throws Exception {
-        var expected = read();
+    @ParameterizedTest
+    @ValueSource(strings = {"isolation", "locking-clauses", "recheck"})
+    void answers_areThoseOfPostgres(String file) throws Exception {
+        var expected = read(file);
         var found = new ArrayList<String>();
         for (var scenario : expected.split("(?m)^(?===)", -1)) {
             if (!scenario.isBlank()) {
@@ -63,8 +66,8 @@ class IsolationTest {
         assertThat(found.getLast()).contains("invalid role OID");
     }
 
-    private static String read() throws IOException {
-        try (var file = IsolationTest.class.getResourceAsStream("isolation.txt")) {
+    private static String read(String name) throws IOException {
+        try (var file = IsolationTest.class.getResourceAsStream(name + ".txt")) {
             assertThat(file).isNotNull();
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -208,7 +208,8 @@ final class FromText {
             case LEFT -> " LEFT JOIN ";
             case RIGHT -> " RIGHT JOIN ";
             case FULL -> " FULL JOIN ";
-            case SEMI, ANTI -> throw new IllegalStateException(join.kind().name());
+            case SEMI, SEMI_WITH_PARTNER, ANTI ->
+                    throw new IllegalStateException(join.kind().name());
         };
     }
 

@@ -72,7 +72,7 @@ final class CommonTables {
                 cte.isMaterialized() == null
                         ? uses == 1
                         : !Boolean.TRUE.equals(cte.isMaterialized());
-        if (!isWanted || cte.isRecursive() || !cte.query().rowMarks.isEmpty()) {
+        if (!isWanted || cte.isRecursive() || RowLocks.areIn(cte.query())) {
             return false;
         }
         boolean[] isVolatile = {false};

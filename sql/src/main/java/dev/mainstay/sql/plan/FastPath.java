@@ -178,11 +178,6 @@ final class FastPath {
         columns.add(Plan.ROW_KEY);
         columns.add(Plan.ROW_REVISION);
         var scan = scan(primary, keys, filter);
-        int[] places = new int[read];
-        for (int i = 0; i < read; i++) {
-            places[i] = i;
-        }
-        var attributes = columns.subList(0, read).stream().mapToInt(Integer::intValue).toArray();
         return new Plan.Modify(
                 query.command,
                 table,
@@ -192,10 +187,25 @@ final class FastPath {
                 values,
                 read,
                 RowRuleReader.read(table, context),
-                new Plan.Recheck(places, attributes, filter),
+                recheck(),
                 null,
                 returning,
                 ONE);
+    }
+
+    /// The key's columns come behind those of the scan, which does not need them.
+    private Recheck recheck() {
+        var condition = query.where == null ? null : row(query.where);
+        int[] places = new int[columns.size()];
+        int[] attributes = new int[places.length];
+        for (int i = 0; i < places.length; i++) {
+            places[i] = i;
+            attributes[i] = columns.get(i);
+        }
+        return new Recheck(
+                places.length,
+                List.of(new Recheck.Table(places, attributes, false)),
+                Recheck.Join.inner(List.of(), condition));
     }
 
     private Plan scan(Relation.Index primary, List<Expr> keys, @Nullable Expr filter) {

@@ -83,7 +83,7 @@ final class JoinPaths {
                     case INNER, RIGHT -> pairs;
                     case LEFT -> Math.max(pairs, left.rows);
                     case FULL -> Math.max(pairs, Math.max(left.rows, right.rows));
-                    case SEMI -> left.rows * Math.min(1, right.rows * matched);
+                    case SEMI, SEMI_WITH_PARTNER -> left.rows * Math.min(1, right.rows * matched);
                     case ANTI -> left.rows * Math.max(0.1, 1 - Math.min(1, right.rows * matched));
                 };
         return Math.max(1, rows * selectivity.of(filters));

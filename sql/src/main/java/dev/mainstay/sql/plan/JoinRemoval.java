@@ -45,8 +45,7 @@ final class JoinRemoval {
                         reduce(outer.left(), all | inside(outer.right())),
                         reduce(outer.right(), all | inside(outer.left())),
                         outer.conditions(),
-                        outer.isNullable(),
-                        outer.written());
+                        outer.isNullable());
             }
         };
     }

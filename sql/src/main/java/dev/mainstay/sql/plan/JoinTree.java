@@ -17,15 +17,12 @@ sealed interface JoinTree {
 
     /// LEFT, FULL, SEMI or ANTI. With `isNullable` an ANTI join came from an outer one: the right
     /// side's columns are there, and null.
-    ///
-    /// @param written what a join of EXISTS or IN was before
     record Outer(
             Query.JoinKind kind,
             JoinTree left,
             JoinTree right,
             List<Condition> conditions,
-            boolean isNullable,
-            @Nullable Condition written)
+            boolean isNullable)
             implements JoinTree {}
 
     /// A condition as written, which is prepared once all that it can speak of is known.
@@ -59,26 +56,6 @@ sealed interface JoinTree {
                 parts = ready;
             }
             return ready;
-        }
-    }
-
-    /// What must hold for a row of the result, outer joins' own conditions left out, in such a form
-    /// that it can be asked again of a single row.
-    static void collect(JoinTree tree, List<Expr> to) {
-        switch (tree) {
-            case Leaf _ -> {}
-            case Inner inner -> {
-                inner.items().forEach(item -> collect(item, to));
-                to.addAll(parts(inner.conditions()));
-            }
-            case Outer outer -> {
-                if (outer.kind() != Query.JoinKind.FULL) {
-                    collect(outer.left(), to);
-                }
-                if (outer.written() != null) {
-                    to.addAll(outer.written().parts());
-                }
-            }
         }
     }
 

@@ -48,6 +48,9 @@ final class Level {
     /// Whether a run with the same parameters may give something else.
     boolean isVolatile;
 
+    /// Whether semi-joins keep the columns of their partner, because a [Recheck] needs them.
+    boolean keepsPartners;
+
     /// A range entry, and where its own expressions belong.
     record Member(RangeEntry entry, Scope scope) {}
 
@@ -173,6 +176,11 @@ final class Level {
         if (isNullToo) {
             return expression;
         }
+        return addPlaceholder(expression, tables);
+    }
+
+    /// A new column that holds the expression's value from the join of these tables on.
+    Expr addPlaceholder(Expr expression, long tables) {
         int entry = FIRST_PLACEHOLDER + placeholders.size();
         placeholders.add(new Placeholder(entry, expression, tables));
         return placeholders.getLast().column();

@@ -6,7 +6,6 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /// INSERT, UPDATE and DELETE: a plan that finds or makes the rows, and the step that writes them.
@@ -91,11 +90,8 @@ final class Modifications {
             }
         }
         var needed = new ArrayList<>(values);
-        needed.add(RowLocks.key(entry));
-        needed.add(RowLocks.revision(entry));
         returning.forEach(expression -> others(expression, needed));
-        var condition = source.condition();
-        needed.addAll(Simplifier.conjuncts(condition));
+        source.lock(List.of(entry));
         var rows = source.plan(needed, List.of(), null);
         return new Plan.Modify(
                 query.command,
@@ -106,7 +102,7 @@ final class Modifications {
                 rows.resolver().all(values),
                 rows.layout().place(RowLocks.key(entry)),
                 RowRuleReader.read(table, level.planning.context).with(viewChecks),
-                RowLocks.recheck(rows, entry, condition),
+                source.recheck(rows),
                 null,
                 new Stored(rows.layout()).all(returning),
                 rows.plan().cost());
@@ -140,10 +136,6 @@ final class Modifications {
         all.addAll(values);
         returning.forEach(expression -> others(expression, all));
         var rows = source.plan(all, List.of(), null).project(all, level.planning.costs);
-        var places = new int[old.size()];
-        Arrays.setAll(places, i -> i);
-        var columns = new int[old.size()];
-        Arrays.setAll(columns, i -> i + 1);
         return new Plan.Modify(
                 query.command,
                 table,
@@ -153,19 +145,15 @@ final class Modifications {
                 rows.resolver().all(values),
                 -1,
                 RowRuleReader.read(table, level.planning.context),
-                new Plan.Recheck(places, columns, null),
+                null,
                 null,
                 new Stored(rows.layout()).all(returning),
                 rows.plan().cost());
     }
 
     private Plan merge(Source source) {
-        var join = (Query.FromItem.Join) query.from.getFirst();
-        var condition = source.preparer.optional(join.condition());
+        source.lock(List.of(entry));
         var needed = new ArrayList<Expr>();
-        needed.add(RowLocks.key(entry));
-        needed.add(RowLocks.revision(entry));
-        needed.addAll(Simplifier.conjuncts(condition));
         var actions = new ArrayList<Query.MergeAction>();
         for (var action : query.mergeActions) {
             var when = source.preparer.optional(action.condition());
@@ -199,7 +187,7 @@ final class Modifications {
                 List.of(),
                 rows.layout().place(RowLocks.key(entry)),
                 RowRuleReader.read(table, level.planning.context),
-                RowLocks.recheck(rows, entry, condition),
+                source.recheck(rows),
                 null,
                 List.of(),
                 steps,

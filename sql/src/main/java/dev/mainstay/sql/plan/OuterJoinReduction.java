@@ -48,8 +48,7 @@ final class OuterJoinReduction {
                         withoutNulls(level, outer.left(), all | inside(level, outer.right())),
                         withoutNulls(level, outer.right(), all | inside(level, outer.left())),
                         outer.conditions(),
-                        outer.isNullable() && Bits.meet(asked, level.bits(outer.right())),
-                        outer.written());
+                        outer.isNullable() && Bits.meet(asked, level.bits(outer.right())));
             }
         };
     }
@@ -177,7 +176,7 @@ final class OuterJoinReduction {
 
     private static JoinTree with(JoinTree.Outer outer, JoinTree left, JoinTree right) {
         return new JoinTree.Outer(
-                outer.kind(), left, right, outer.conditions(), outer.isNullable(), outer.written());
+                outer.kind(), left, right, outer.conditions(), outer.isNullable());
     }
 
     private JoinTree left(
@@ -201,8 +200,7 @@ final class OuterJoinReduction {
                 reducedLeft,
                 reducedRight,
                 outer.conditions(),
-                isAnti,
-                null);
+                isAnti);
     }
 
     /// Whether the column is NOT NULL, and no outer join on the way down could change that.

@@ -117,8 +117,14 @@ final class PathBuilder {
         };
     }
 
+    private Query.JoinKind kind(Path.Join join) {
+        return join.kind() == Query.JoinKind.SEMI && level.keepsPartners
+                ? Query.JoinKind.SEMI_WITH_PARTNER
+                : join.kind();
+    }
+
     private boolean isLeftOnly(Path.Join join) {
-        return join.kind() == Query.JoinKind.SEMI
+        return kind(join) == Query.JoinKind.SEMI
                 || (join.kind() == Query.JoinKind.ANTI
                         && !graph.givesNulls(join.left(), join.right()));
     }
@@ -314,7 +320,7 @@ final class PathBuilder {
         var condition = condition(path.on(), resolver(left.layout(), right.layout()));
         var plan =
                 new Plan.NestedLoop(
-                        path.kind(),
+                        kind(path),
                         left.plan(),
                         right.plan(),
                         loop.assigns,
@@ -362,7 +368,7 @@ final class PathBuilder {
         }
         var plan =
                 new Plan.HashJoin(
-                        path.kind(),
+                        kind(path),
                         left.plan(),
                         right.plan(),
                         leftKeys,

@@ -283,7 +283,7 @@ public sealed interface Plan {
     }
 
     /// Locks the rows whose keys stand in these columns, and looks at them again if they changed.
-    record LockRows(Plan input, List<Lock> locks, Cost cost) implements Plan {
+    record LockRows(Plan input, List<Lock> locks, Recheck recheck, Cost cost) implements Plan {
         @Override
         public int width() {
             return input.width();
@@ -292,18 +292,13 @@ public sealed interface Plan {
 
     /// @param keyColumn where the input row has the row's key, as `byte[]`, null for the missing
     ///   side of an outer join; its revision, a `Long`, stands at the next place
-    record Lock(Relation table, int keyColumn, char strength, char waiting, Recheck recheck) {}
-
-    /// What to do with a row that changed while its lock was waited for: in the plan's row, columns
-    /// `places` are replaced by attributes `columns` of the newest version (0 and below as in
-    /// [SeqScan]), and `condition`, over that row, must still hold.
-    record Recheck(int[] places, int[] columns, @Nullable Expr condition) {}
+    record Lock(Relation table, int keyColumn, char strength, char waiting) {}
 
     /// INSERT, UPDATE, DELETE. For INSERT the input gives the new row, one column per attribute.
     /// For UPDATE and DELETE it gives what was read, with the row's key (`byte[]`) at `keyColumn`
     /// and its revision (`Long`) at the next place. Once the row is locked and, if it had changed,
     /// looked at again, `values` give attributes `updated` from that input row. A view's row has no
-    /// key: its attributes stand where `recheck` says, and triggers do the rest.
+    /// key: its attributes come first in the input row, and triggers do the rest.
     ///
     /// Gives the rows of `returning`, which see input 0: the written (or deleted) row by attribute
     /// number − 1, and input 1: the input's row.

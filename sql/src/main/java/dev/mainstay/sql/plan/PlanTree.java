@@ -77,12 +77,12 @@ public final class PlanTree {
                     Plan.Append _,
                     Plan.SetOp _,
                     Plan.RecursiveUnion _,
+                    Plan.LockRows _,
                     Plan.Materialize _ -> {}
             case Plan.NestedLoop _,
                     Plan.HashJoin _,
                     Plan.Aggregate _,
                     Plan.WindowAgg _,
-                    Plan.LockRows _,
                     Plan.Modify _ ->
                     ofLargeStep(plan, to);
         }
@@ -121,7 +121,6 @@ public final class PlanTree {
                 visit(p.frame().endOffset(), to);
                 p.calls().forEach(to);
             }
-            case Plan.LockRows p -> p.locks().forEach(lock -> recheck(lock.recheck(), to));
             case Plan.Modify p -> modify(p, to);
             default -> throw new AssertionError(plan);
         }
@@ -129,7 +128,6 @@ public final class PlanTree {
 
     private static void modify(Plan.Modify modify, Consumer<Expr> to) {
         modify.values().forEach(to);
-        recheck(modify.recheck(), to);
         if (modify.conflict() != null) {
             modify.conflict().values().forEach(to);
             visit(modify.conflict().condition(), to);
@@ -138,12 +136,6 @@ public final class PlanTree {
         for (var step : modify.steps()) {
             visit(step.condition(), to);
             step.values().forEach(to);
-        }
-    }
-
-    private static void recheck(Plan.@Nullable Recheck recheck, Consumer<Expr> to) {
-        if (recheck != null) {
-            visit(recheck.condition(), to);
         }
     }
 

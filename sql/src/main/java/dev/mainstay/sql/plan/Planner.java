@@ -22,7 +22,7 @@ public final class Planner {
                 planning.subPlans,
                 planning.parameters(),
                 columns(query),
-                isReadOnly(query, planning.subPlans),
+                isReadOnly(query, planning),
                 planning.relations,
                 context.catalog().epoch());
     }
@@ -52,9 +52,9 @@ public final class Planner {
         return columns;
     }
 
-    private static boolean isReadOnly(Query query, List<Plan> subPlans) {
+    private static boolean isReadOnly(Query query, Planning planning) {
         return query.command == Query.Command.SELECT
-                && query.rowMarks.isEmpty()
-                && subPlans.stream().noneMatch(plan -> plan instanceof Plan.Modify);
+                && !planning.locksRows
+                && planning.subPlans.stream().noneMatch(plan -> plan instanceof Plan.Modify);
     }
 }

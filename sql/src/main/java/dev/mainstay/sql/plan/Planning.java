@@ -14,6 +14,9 @@ final class Planning {
     final List<Integer> relations = new ArrayList<>();
     final Costs costs;
 
+    /// Whether any query of the statement has FOR UPDATE or its like.
+    boolean locksRows;
+
     private int parameters;
     private int stamps;
     private int unions;

@@ -29,10 +29,8 @@ final class Pushdown {
     }
 
     void take(List<Pushed> conditions) {
-        if (query.limit != null
-                || query.offset != null
-                || !query.rowMarks.isEmpty()
-                || query.groupingSets.size() > 1) {
+        if (query.limit != null || query.offset != null || query.groupingSets.size() > 1) {
+
             return;
         }
         for (var condition : conditions) {

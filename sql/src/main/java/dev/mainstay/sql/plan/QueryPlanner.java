@@ -68,6 +68,7 @@ final class QueryPlanner {
                         || query.hasSetReturning
                         || query.offset != null
                         || query.limit != null
+                        || !query.rowMarks.isEmpty()
                         || !query.groupingSets.isEmpty();
         if (dependsOnAll) {
             return plan();
@@ -134,9 +135,7 @@ final class QueryPlanner {
         var needed = new ArrayList<>(targets);
         needed.addAll(Simplifier.conjuncts(having));
         var locks = new RowLocks(level);
-        needed.addAll(locks.columns());
-        var condition = query.rowMarks.isEmpty() ? null : source.condition();
-        needed.addAll(Simplifier.conjuncts(condition));
+        source.lock(locks.entries());
         var wanted = keys(query.orderBy);
         Step step;
         if (Grouping.isNeeded(query) && Grouping.isDegenerate(query)) {
@@ -162,7 +161,7 @@ final class QueryPlanner {
         if (!query.distinct.isEmpty()) {
             step = distinct(step, targets);
         }
-        return locks.plan(sorted(step, wanted), condition);
+        return locks.plan(sorted(step, wanted), source);
     }
 
     /// One row, whose aggregates have values of their own.

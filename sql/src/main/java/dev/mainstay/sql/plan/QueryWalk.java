@@ -16,6 +16,8 @@ final class QueryWalk {
         void expression(Expr node, int depth);
 
         default void entry(RangeEntry entry, int depth) {}
+
+        default void query(Query query) {}
     }
 
     private final Visitor visitor;
@@ -33,6 +35,7 @@ final class QueryWalk {
     }
 
     private void query(Query query, int depth) {
+        visitor.query(query);
         for (var entry : query.range) {
             visitor.entry(entry, depth);
             entry(entry, depth);

@@ -5,18 +5,60 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
-/// FOR UPDATE and its like.
+/// FOR UPDATE and its like: the locks of a level, with those of the queries merged into it.
 final class RowLocks {
 
     private final Level level;
-    private final Query query;
 
+    /// By the entries of the locked tables, in the order in which their rows are locked.
+    private final Map<Integer, Query.RowMark> marks = new LinkedHashMap<>();
+
+    /// Call it once the level has merged its subqueries.
     RowLocks(Level level) {
         this.level = level;
-        this.query = level.scope.query;
+        add(level.scope);
+    }
+
+    private void add(Scope scope) {
+        for (var mark : scope.query.rowMarks) {
+            int entry = mark.entry() + scope.offset;
+            var merged = level.mergedScope(entry);
+            if (merged != null) {
+                add(merged);
+            } else if (level.member(entry).entry() instanceof RangeEntry.Table) {
+                marks.put(entry, mark);
+            }
+        }
+    }
+
+    /// Whether the query has a locking clause at any depth.
+    static boolean areIn(Query query) {
+        boolean[] isFound = {false};
+        QueryWalk.all(
+                query,
+                new QueryWalk.Visitor() {
+                    @Override
+                    public void expression(Expr node, int depth) {}
+
+                    @Override
+                    public void query(Query inner) {
+                        isFound[0] |= !inner.rowMarks.isEmpty();
+                    }
+                });
+        return isFound[0];
+    }
+
+    /// Keeps the rows of an uncorrelated subquery that locks, for a reader that reads it more than
+    /// once. A second run would skip the rows that the statement has changed since, and `LIMIT 1
+    /// FOR UPDATE` would then choose a further row.
+    static Plan runOnce(Level subquery, Plan plan) {
+        return subquery.isIndependent() && areIn(subquery.scope.query)
+                ? new Plan.Materialize(plan, plan.cost())
+                : plan;
     }
 
     static Expr key(int entry) {
@@ -27,53 +69,27 @@ final class RowLocks {
         return new Expr.Var(entry, Plan.ROW_REVISION, Oids.INT8, -1, 0, 0);
     }
 
-    /// The columns by which rows are found again.
-    List<Expr> columns() {
-        var columns = new ArrayList<Expr>();
-        for (var mark : query.rowMarks) {
-            if (level.member(mark.entry()).entry() instanceof RangeEntry.Table) {
-                columns.add(key(mark.entry()));
-                columns.add(revision(mark.entry()));
-            }
-        }
-        return columns;
+    List<Integer> entries() {
+        return List.copyOf(marks.keySet());
     }
 
-    /// @param condition what the rows were chosen by
-    Step plan(Step step, @Nullable Expr condition) {
+    /// Locks the rows of `step`, which `source` has planned.
+    Step plan(Step step, Source source) {
+        if (marks.isEmpty()) {
+            return step;
+        }
+        level.planning.locksRows = true;
         var locks = new ArrayList<Plan.Lock>();
-        for (var mark : query.rowMarks) {
-            if (level.member(mark.entry()).entry() instanceof RangeEntry.Table table) {
-                locks.add(
-                        new Plan.Lock(
-                                level.planning.relation(table.relation()),
-                                step.layout().place(key(mark.entry())),
-                                mark.strength(),
-                                mark.waiting(),
-                                recheck(step, mark.entry(), condition)));
-            }
-        }
-        return locks.isEmpty()
-                ? step
-                : step.with(new Plan.LockRows(step.plan(), locks, step.plan().cost()));
-    }
-
-    /// How a row is looked at again: its columns from the newest version, then the condition.
-    static Plan.Recheck recheck(Step step, int entry, @Nullable Expr condition) {
-        var places = new ArrayList<Integer>();
-        var attributes = new ArrayList<Integer>();
-        var columns = step.layout().columns();
-        for (int i = 0; i < columns.size(); i++) {
-            if (columns.get(i) instanceof Expr.Var column && column.entry() == entry) {
-                places.add(i);
-                attributes.add(column.attribute());
-            }
-        }
-        return new Plan.Recheck(
-                array(places), array(attributes), step.resolver().optional(condition));
-    }
-
-    private static int[] array(List<Integer> numbers) {
-        return numbers.stream().mapToInt(Integer::intValue).toArray();
+        marks.forEach((entry, mark) -> {
+            var table = (RangeEntry.Table) level.member(entry).entry();
+            locks.add(
+                    new Plan.Lock(
+                            level.planning.relation(table.relation()),
+                            step.layout().place(key(entry)),
+                            mark.strength(),
+                            mark.waiting()));
+        });
+        return step.with(
+                new Plan.LockRows(step.plan(), locks, source.recheck(step), step.plan().cost()));
     }
 }

@@ -179,7 +179,7 @@ final class Scans {
         var plan = Planner.plan(inner).plan();
         level.isVolatile |= inner.isVolatile;
         inner.arguments().forEach((number, value) -> handed.add(new Plan.Assign(number, value)));
-        return plan;
+        return level.entries() > 1 ? RowLocks.runOnce(inner, plan) : plan;
     }
 
     /// The expressions with parameters for other entries' columns, which LATERAL may name.

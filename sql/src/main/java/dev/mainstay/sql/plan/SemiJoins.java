@@ -64,21 +64,15 @@ final class SemiJoins {
         if (!(inner instanceof Expr.SubLink link)) {
             return null;
         }
-        var written = new JoinTree.Condition(scope, condition);
         return switch (link.kind()) {
-            case EXISTS -> exists(left, scope, link.query(), written, isNegated, isNullable);
-            case ANY -> isNegated ? null : any(left, scope, link, written, isNullable);
+            case EXISTS -> exists(left, scope, link.query(), isNegated, isNullable);
+            case ANY -> isNegated ? null : any(left, scope, link, isNullable);
             default -> null;
         };
     }
 
     private @Nullable JoinTree exists(
-            JoinTree left,
-            Scope scope,
-            Query query,
-            JoinTree.Condition written,
-            boolean isNegated,
-            boolean isNullable) {
+            JoinTree left, Scope scope, Query query, boolean isNegated, boolean isNullable) {
         var where = query.where;
         if (where == null || query.from.isEmpty() || !isOnlyWhere(query)) {
             return null;
@@ -100,18 +94,14 @@ final class SemiJoins {
         var right = builder.rightSide(inner, isNullable);
         var tree = attach(right, inner, where, isNullable);
         return tree instanceof JoinTree.Inner(var items, var conditions) && items.size() == 1
-                ? join(isNegated, left, items.getFirst(), conditions, written)
-                : join(isNegated, left, tree, List.of(), written);
+                ? join(isNegated, left, items.getFirst(), conditions)
+                : join(isNegated, left, tree, List.of());
     }
 
     private static JoinTree join(
-            boolean isNegated,
-            JoinTree left,
-            JoinTree right,
-            List<JoinTree.Condition> conditions,
-            JoinTree.Condition written) {
+            boolean isNegated, JoinTree left, JoinTree right, List<JoinTree.Condition> conditions) {
         var kind = isNegated ? Query.JoinKind.ANTI : Query.JoinKind.SEMI;
-        return new JoinTree.Outer(kind, left, right, conditions, false, written);
+        return new JoinTree.Outer(kind, left, right, conditions, false);
     }
 
     /// Whether the number of rows before WHERE says all: DISTINCT, ORDER BY and the columns do not
@@ -131,11 +121,7 @@ final class SemiJoins {
     }
 
     private @Nullable JoinTree any(
-            JoinTree left,
-            Scope scope,
-            Expr.SubLink link,
-            JoinTree.Condition written,
-            boolean isNullable) {
+            JoinTree left, Scope scope, Expr.SubLink link, boolean isNullable) {
         var test = link.test();
         if (test == null || References.of(link.query(), scope).entries() != 0) {
             return null;
@@ -149,7 +135,7 @@ final class SemiJoins {
         int entry = level.add(subquery(link.query()), scope);
         var right = builder.entry(entry, isNullable);
         var condition = new JoinTree.Condition(scope, compared(test, entry - scope.offset));
-        return join(false, left, right, List.of(condition), written);
+        return join(false, left, right, List.of(condition));
     }
 
     private static RangeEntry.Subquery subquery(Query query) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,8 @@ final class Source {
     private final Level level;
     private final Costs costs;
     private JoinTree written;
+    private List<Integer> locked = List.of();
+    private @Nullable RecheckPlanner recheck;
     private final Map<Integer, TreeMap<Integer, Expr>> used = new HashMap<>();
 
     Source(Level level) {
@@ -39,12 +42,15 @@ final class Source {
         }
     }
 
-    /// All that must hold for a row, so that it can be asked again; null for nothing. To be called
-    /// before [#plan], and the columns in it be `needed` there.
-    @Nullable Expr condition() {
-        var parts = new ArrayList<Expr>();
-        JoinTree.collect(written, parts);
-        return parts.isEmpty() ? null : Simplifier.conjunction(parts);
+    /// Says that a step above locks the rows of these entries. Call it before [#plan].
+    void lock(List<Integer> entries) {
+        locked = entries;
+        level.keepsPartners = !entries.isEmpty();
+    }
+
+    /// How a locking step checks a row of `step` again. Call it after [#plan].
+    Recheck recheck(Step step) {
+        return Objects.requireNonNull(recheck).plan(step.layout());
     }
 
     /// @param needed expressions that will be asked of the rows
@@ -52,9 +58,14 @@ final class Source {
     /// @param top the number of first rows that count, or null for all
     Step plan(List<Expr> needed, List<Expr.SortKey> wanted, @Nullable Expr top) {
         needed.forEach(this::use);
+        long asked = 0;
+        for (int entry : locked) {
+            use(RowLocks.key(entry));
+            use(RowLocks.revision(entry));
+            asked |= level.bits(entry);
+        }
         var reduced = new OuterJoinReduction(level).reduce(written, 0, List.of());
         use(reduced);
-        long asked = 0;
         for (var expression : needed) {
             asked |= level.bits(expression);
         }
@@ -70,6 +81,10 @@ final class Source {
         var tree =
                 new JoinRemoval(level)
                         .reduce(OuterJoinReduction.withoutNulls(level, reduced, asked), asked);
+        if (!locked.isEmpty()) {
+            recheck = new RecheckPlanner(level, tree, locked);
+            recheck.witnesses().forEach(this::use);
+        }
         var graph = new JoinGraph(level, tree);
         var gate = Simplifier.conjunction(graph.gates);
         if (gate instanceof Expr.Const && !gate.equals(Simplifier.TRUE)) {

@@ -26,13 +26,17 @@ final class SubQueries {
                         : Planner.plan(inner);
         var arguments = inner.arguments();
         level.isVolatile |= inner.isVolatile;
+        boolean isHashed =
+                inner.isIndependent() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
+        boolean isReadAgain = test != null && !isHashed;
         return new Expr.SubPlan(
                 link.kind(),
                 test,
-                level.planning.add(step.plan()),
+                level.planning.add(
+                        isReadAgain ? RowLocks.runOnce(inner, step.plan()) : step.plan()),
                 new ArrayList<>(arguments.keySet()),
                 new ArrayList<>(arguments.values()),
-                inner.isIndependent() && link.kind() == Expr.SubLinkKind.ANY && canHash(test),
+                isHashed,
                 inner.isVolatile,
                 link.type(),
                 link.typmod());

@@ -88,8 +88,8 @@ final class TreeBuilder {
                         ? List.<JoinTree.Condition>of()
                         : List.of(new JoinTree.Condition(scope, condition));
         return kind == Query.JoinKind.RIGHT
-                ? new JoinTree.Outer(Query.JoinKind.LEFT, right, left, conditions, false, null)
-                : new JoinTree.Outer(kind, left, right, conditions, false, null);
+                ? new JoinTree.Outer(Query.JoinKind.LEFT, right, left, conditions, false)
+                : new JoinTree.Outer(kind, left, right, conditions, false);
     }
 
     JoinTree entry(int entry, boolean isNullable) {
@@ -133,7 +133,7 @@ final class TreeBuilder {
     }
 
     /// Whether the query only joins, filters and computes: then its parts can be planned together
-    /// with those around it.
+    /// with those around it. The level takes over locks that a clause of its own has asked for.
     private boolean canMerge(Query query, boolean isLateral, boolean isNullable) {
         boolean isSimple =
                 query.command == Query.Command.SELECT
@@ -148,7 +148,7 @@ final class TreeBuilder {
                         && query.orderBy.isEmpty()
                         && query.limit == null
                         && query.offset == null
-                        && query.rowMarks.isEmpty()
+                        && query.rowMarks.stream().allMatch(Query.RowMark::isPushedDown)
                         && query.ctes.isEmpty();
         if (!isSimple || (isNullable && (isLateral || query.from.isEmpty()))) {
             return false;

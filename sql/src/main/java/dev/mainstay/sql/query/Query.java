@@ -152,6 +152,8 @@ public final class Query {
         FULL,
         /// Plans only: rows of the left that have a partner.
         SEMI,
+        /// Plans only: as SEMI, with the columns of the first partner.
+        SEMI_WITH_PARTNER,
         /// Plans only: rows of the left that have none.
         ANTI
     }

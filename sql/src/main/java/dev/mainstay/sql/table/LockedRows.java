@@ -3,7 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.plan.Plan;
-import dev.mainstay.sql.table.RowLock.Found;
+import dev.mainstay.sql.plan.Recheck;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,19 +14,20 @@ final class LockedRows implements Rows {
 
     private final Rows input;
     private final List<RowLock> locks = new ArrayList<>();
+    private final List<Strength> strengths = new ArrayList<>();
+    private final List<Recheck.Table> tables;
+    private final RecheckRun recheck;
 
     LockedRows(Plan.LockRows plan, Layouts layouts, Execution execution) {
         input = execution.open(plan.input());
         for (var lock : plan.locks()) {
+            var layout = layouts.of(lock.table(), execution::type);
             locks.add(
-                    new RowLock(
-                            layouts.of(lock.table(), execution::type),
-                            lock.keyColumn(),
-                            strength(lock.strength()),
-                            lock.waiting(),
-                            lock.recheck(),
-                            execution));
+                    new RowLock(layout, lock.keyColumn(), lock.waiting(), execution.transaction()));
+            strengths.add(strength(lock.strength()));
         }
+        tables = plan.recheck().tables();
+        recheck = new RecheckRun(plan.recheck(), locks, execution);
     }
 
     private static Strength strength(char letter) {
@@ -46,20 +47,33 @@ final class LockedRows implements Rows {
             if (read == null) {
                 return null;
             }
-            @Nullable Object[] row = read.clone();
-            if (areTaken(row)) {
+            @Nullable Object @Nullable [] row = lock(read);
+            if (row != null) {
                 return row;
             }
         }
     }
 
-    private boolean areTaken(@Nullable Object[] row) {
-        for (var lock : locks) {
-            if (lock.take(row) == Found.SKIPPED) {
-                return false;
+    /// Locks the row of every table, and then checks the newest versions together. Null if the
+    /// statement goes on without this row.
+    private @Nullable Object @Nullable [] lock(@Nullable Object[] read) {
+        boolean isChanged = false;
+        for (int i = 0; i < locks.size(); i++) {
+            switch (locks.get(i).take(read, strengths.get(i))) {
+                case UNCHANGED -> {}
+                case CHANGED -> isChanged = true;
+                case DELETED -> {
+                    if (!tables.get(i).isNullable()) {
+                        return null;
+                    }
+                    isChanged = true;
+                }
+                case SELF_MODIFIED, BUSY -> {
+                    return null;
+                }
             }
         }
-        return true;
+        return isChanged ? recheck.run(read) : read;
     }
 
     @Override

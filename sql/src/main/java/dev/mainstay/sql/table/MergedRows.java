@@ -7,11 +7,12 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Expressions;
 import dev.mainstay.sql.plan.Plan;
-import dev.mainstay.sql.table.RowLock.Found;
+import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// MERGE: for each row of the source the first fitting WHEN. Gives an empty row for each row that
@@ -28,6 +29,7 @@ final class MergedRows implements Rows {
     private final TableWriter writer;
     private final ForeignKeys foreignKeys;
     private final RowLock lock;
+    private final RecheckRun recheck;
     private final List<Step> steps = new ArrayList<>();
     private boolean hasBegun;
     private boolean isOver;
@@ -41,14 +43,8 @@ final class MergedRows implements Rows {
         this.writer = writer;
         transaction = execution.transaction();
         input = execution.open(plan.input());
-        lock =
-                new RowLock(
-                        writer.layout(),
-                        plan.keyColumn(),
-                        Strength.NO_KEY_UPDATE,
-                        'b',
-                        plan.recheck(),
-                        execution);
+        lock = new RowLock(writer.layout(), plan.keyColumn(), 'b', transaction);
+        recheck = new RecheckRun(Objects.requireNonNull(plan.recheck()), List.of(lock), execution);
         for (var step : plan.steps()) {
             var condition = step.condition();
             steps.add(
@@ -89,19 +85,43 @@ final class MergedRows implements Rows {
         return null;
     }
 
-    /// Whether something was written.
-    private boolean merge(@Nullable Object[] row) {
-        // A partner that is gone by now, or fits no longer, was none.
-        boolean isMatched =
-                row[plan.keyColumn()] instanceof byte[] key
-                        && (transaction.hasJustWritten(key) || lock.take(row) == Found.LOCKED);
+    /// Whether something was written. As in PostgreSQL, the version that was read chooses the WHEN
+    /// clause, and the row is locked only if that clause writes.
+    private boolean merge(@Nullable Object[] read) {
+        boolean isMatched = read[plan.keyColumn()] != null;
+        var step = choose(isMatched, read);
+        if (step == null || !isMatched) {
+            return step != null && write(step, read);
+        }
+        boolean isDelete = step.plan.command() == Query.Command.DELETE;
+        return switch (lock.take(read, isDelete ? Strength.REMOVAL : Strength.NO_KEY_UPDATE)) {
+            case UNCHANGED -> write(step, read);
+            case CHANGED -> mergeAgain(recheck.run(read), read);
+            case DELETED, BUSY -> mergeAgain(null, read);
+            case SELF_MODIFIED -> throw affectedTwice(isDelete ? 'd' : 'u');
+        };
+    }
+
+    /// Chooses again after a concurrent change. A partner that is gone, or that no longer matches,
+    /// leaves the source's row unmatched.
+    ///
+    /// @param newest the join's row for the partner's newest version, if it has one
+    private boolean mergeAgain(@Nullable Object @Nullable [] newest, @Nullable Object[] read) {
+        boolean isMatched = newest != null && newest[plan.keyColumn()] != null;
+        @Nullable Object[] row = newest != null ? newest : read;
+        var step = choose(isMatched, row);
+        return step != null && write(step, row);
+    }
+
+    /// The first WHEN clause that applies; null if there is none, or if it says DO NOTHING.
+    private @Nullable Step choose(boolean isMatched, @Nullable Object[] row) {
         for (var step : steps) {
             if (step.plan.isMatched() == isMatched
                     && (step.condition == null || step.condition.isTrue(row, Evaluator.NO_ROW))) {
-                return write(step, row);
+                return step.plan.command() == Query.Command.SELECT ? null : step;
             }
         }
-        return false;
+        return null;
     }
 
     private boolean write(Step step, @Nullable Object[] row) {
@@ -116,7 +136,7 @@ final class MergedRows implements Rows {
                 writer.insert(added);
             }
             case UPDATE -> {
-                var key = key(row);
+                var key = lock.key();
                 @Nullable Object[] before = lock.lockedRow();
                 @Nullable Object[] now = before.clone();
                 fill(step, row, now);
@@ -127,16 +147,14 @@ final class MergedRows implements Rows {
                 writer.update(key, before, now);
             }
             case DELETE -> {
-                var key = key(row);
+                var key = lock.key();
                 @Nullable Object[] before = lock.lockedRow();
                 if (!writer.prepare('d', key, before, null)) {
                     return false;
                 }
                 writer.delete(key, before);
             }
-            case SELECT, MERGE -> {
-                return false;
-            }
+            case SELECT, MERGE -> throw new AssertionError(step.plan.command());
         }
         return true;
     }
@@ -147,18 +165,15 @@ final class MergedRows implements Rows {
         }
     }
 
-    private byte[] key(@Nullable Object[] row) {
-        if (!(row[plan.keyColumn()] instanceof byte[] key)) {
-            throw new IllegalStateException("a matched row has a key");
-        }
-        if (transaction.hasJustWritten(key)) {
-            throw new SqlException(
-                            SqlState.CARDINALITY_VIOLATION,
-                            "MERGE command cannot affect row a second time")
-                    .withHint(
-                            "Ensure that not more than one source row matches any one target row.");
-        }
-        return key;
+    private SqlException affectedTwice(char event) {
+        return transaction.hasCodeWritten(lock.key())
+                ? TableWriter.changedByTrigger(event)
+                : new SqlException(
+                                SqlState.CARDINALITY_VIOLATION,
+                                "MERGE command cannot affect row a second time")
+                        .withHint(
+                                "Ensure that not more than one source row matches any one target"
+                                        + " row.");
     }
 
     @Override

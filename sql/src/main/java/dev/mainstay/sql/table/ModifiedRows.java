@@ -6,10 +6,10 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Expressions;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.table.RowLock.Found;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
-import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// INSERT, UPDATE or DELETE: writes a row for each one of its input, and gives what RETURNING asks
@@ -24,10 +24,15 @@ final class ModifiedRows implements Rows {
     private final ForeignKeys foreignKeys;
     private final Evaluator[] values;
     private final Evaluator[] returning;
-    private final @Nullable RowLock lock;
+    private final RowLock lock;
+    private final Strength strength;
     private final @Nullable RowsAhead ahead;
     private final @Nullable ConflictAction conflict;
     private final @Nullable TableTriggers triggers;
+
+    /// Made when a row has changed for the first time.
+    private @Nullable RecheckRun recheck;
+
     private boolean hasBegun;
     private boolean isOver;
 
@@ -43,19 +48,10 @@ final class ModifiedRows implements Rows {
         values = Expressions.compile(plan.values(), execution);
         returning = Expressions.compile(plan.returning(), execution);
         boolean isInsert = plan.command() == Query.Command.INSERT;
-        var strength =
+        strength =
                 plan.command() == Query.Command.UPDATE ? Strength.NO_KEY_UPDATE : Strength.REMOVAL;
         ahead = isInsert ? null : new RowsAhead(input, plan.keyColumn(), strength, transaction);
-        lock =
-                isInsert
-                        ? null
-                        : new RowLock(
-                                writer.layout(),
-                                plan.keyColumn(),
-                                strength,
-                                'b',
-                                plan.recheck(),
-                                execution);
+        lock = new RowLock(writer.layout(), plan.keyColumn(), 'b', transaction);
         conflict =
                 plan.conflict() == null
                         ? null
@@ -78,10 +74,12 @@ final class ModifiedRows implements Rows {
                 execution.whenWritten(foreignKeys::settle);
                 return null;
             }
-            @Nullable Object @Nullable [] written =
-                    plan.command() == Query.Command.INSERT ? insert(row) : change(row);
-            if (written != null) {
-                return returned(written, row);
+            @Nullable Object @Nullable [] output =
+                    plan.command() == Query.Command.INSERT
+                            ? returned(insert(row), row)
+                            : change(row);
+            if (output != null) {
+                return output;
             }
         }
         return null;
@@ -91,7 +89,12 @@ final class ModifiedRows implements Rows {
         return row == null ? null : row.clone();
     }
 
-    private @Nullable Object[] returned(@Nullable Object[] written, @Nullable Object[] row) {
+    /// What RETURNING gives; null if nothing was written.
+    private @Nullable Object @Nullable [] returned(
+            @Nullable Object @Nullable [] written, @Nullable Object[] row) {
+        if (written == null) {
+            return null;
+        }
         @Nullable Object[] output = new @Nullable Object[returning.length];
         for (int i = 0; i < output.length; i++) {
             output[i] = returning[i].value(written, row);
@@ -115,31 +118,41 @@ final class ModifiedRows implements Rows {
         return row;
     }
 
-    private @Nullable Object @Nullable [] change(@Nullable Object[] row) {
-        var key = (byte[]) row[plan.keyColumn()];
-        // A row that the join found twice is changed once, by the first.
-        if (lock == null || key == null) {
-            return null;
+    /// Updates or deletes the newest version of a row, and gives what RETURNING asks for.
+    private @Nullable Object @Nullable [] change(@Nullable Object[] read) {
+        @Nullable Object @Nullable [] row =
+                switch (lock.take(read, strength)) {
+                    case UNCHANGED -> read;
+                    case CHANGED -> recheck().run(read);
+                    case DELETED, BUSY -> null;
+                    case SELF_MODIFIED -> {
+                        checkOwn(lock.key());
+                        yield null;
+                    }
+                };
+        return row == null ? null : returned(write(lock.key(), row), row);
+    }
+
+    private RecheckRun recheck() {
+        if (recheck == null) {
+            recheck =
+                    new RecheckRun(
+                            Objects.requireNonNull(plan.recheck()), List.of(lock), execution);
         }
-        if (transaction.hasJustWritten(key)) {
-            if (triggers != null) {
-                triggers.checkOwn(key);
-            } else if (transaction.hasCodeWritten(key)) {
-                throw TableWriter.changedByTrigger(
-                        plan.command() == Query.Command.DELETE ? 'd' : 'u');
-            }
-            return null;
+        return recheck;
+    }
+
+    /// A row that the join found twice is changed once, by the first match. 27000 if a trigger or a
+    /// function has changed the row instead.
+    private void checkOwn(byte[] key) {
+        if (triggers != null) {
+            triggers.checkOwn(key);
+        } else if (transaction.hasCodeWritten(key)) {
+            throw TableWriter.changedByTrigger(plan.command() == Query.Command.DELETE ? 'd' : 'u');
         }
-        if (lock.take(row) == Found.SKIPPED) {
-            return null;
-        }
-        if (row[plan.keyColumn()] instanceof byte[] found && !Arrays.equals(found, key)) {
-            // Others have given it another primary key.
-            key = found;
-            if (isByKey() || transaction.hasJustWritten(key)) {
-                return null;
-            }
-        }
+    }
+
+    private @Nullable Object @Nullable [] write(byte[] key, @Nullable Object[] row) {
         @Nullable Object[] before = lock.lockedRow();
         if (plan.command() == Query.Command.DELETE) {
             if (!writer.prepare('d', key, before, null)) {
@@ -158,14 +171,6 @@ final class ModifiedRows implements Rows {
         writer.complete(now);
         writer.update(key, before, now);
         return now;
-    }
-
-    /// Whether rows are looked for by their whole primary key: one that got another is none of
-    /// them.
-    private boolean isByKey() {
-        return plan.input() instanceof Plan.IndexScan scan
-                && scan.index().holdsRows()
-                && scan.equal().size() == scan.index().parts().size();
     }
 
     @Override

@@ -2,116 +2,126 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.Recheck;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Locks a row that a plan has read, and looks at it again: if somebody changed it meanwhile, the
-/// plan's row is made anew from the newest version and must still pass the condition. One
-/// statement's thread.
+/// Locks the rows that a plan has read from one table, and finds the newest version of each, also
+/// under another primary key. One statement's thread.
 final class RowLock {
 
     /// What became of the row.
     enum Found {
-        /// It is locked; the input row shows its newest version.
-        LOCKED,
-        /// It is gone, or no longer looked for, or locked by somebody whom the statement does not
-        /// wait for.
-        SKIPPED
+        /// It is locked, and the version that was read still counts.
+        UNCHANGED,
+        /// It is locked in a newer version, which must pass a [RecheckRun].
+        CHANGED,
+        /// Another transaction has deleted it.
+        DELETED,
+        /// The statement itself has updated or deleted it, or code within the statement.
+        SELF_MODIFIED,
+        /// Another transaction has locked it, and the statement says SKIP LOCKED.
+        BUSY
     }
 
     private final Transaction transaction;
     private final TableLayout layout;
-    private final String table;
     private final int keyColumn;
-    private final Strength strength;
     private final char waiting;
-    private final int[] places;
-    private final @Nullable RowShape shape;
-    private final @Nullable Evaluator condition;
 
-    /// The version that was locked last.
+    /// What [#take] found last, under which key, and in which version.
+    private Found found = Found.UNCHANGED;
+
+    private byte[] key = {};
     private @Nullable Row newest;
 
-    private byte[] lockedKey = {};
-
-    RowLock(
-            TableLayout layout,
-            int keyColumn,
-            Strength strength,
-            char waiting,
-            Plan.@Nullable Recheck recheck,
-            Execution execution) {
-        this.transaction = execution.transaction();
+    RowLock(TableLayout layout, int keyColumn, char waiting, Transaction transaction) {
+        this.transaction = transaction;
         this.layout = layout;
-        this.table = layout.table().name();
         this.keyColumn = keyColumn;
-        this.strength = strength;
         this.waiting = waiting;
-        places = recheck == null ? new int[0] : recheck.places();
-        shape = recheck == null ? null : new RowShape(layout, recheck.columns());
-        condition =
-                recheck == null || recheck.condition() == null
-                        ? null
-                        : Expressions.compile(recheck.condition(), execution);
     }
 
-    /// @param row of the plan; changed where the newest version differs
-    Found take(@Nullable Object[] row) {
-        if (!(row[keyColumn] instanceof byte[] key)) {
-            // The missing side of an outer join.
-            newest = null;
-            return Found.LOCKED;
+    /// @param row of the plan; it has no key on the missing side of an outer join
+    Found take(@Nullable Object[] row, Strength strength) {
+        newest = null;
+        found = Found.UNCHANGED;
+        if (row[keyColumn] instanceof byte[] read) {
+            key = read;
+            found = follow(row[keyColumn + 1] instanceof Long revision ? revision : 0, strength);
         }
-        long seen = row[keyColumn + 1] instanceof Long revision ? revision : 0;
-        if (!lock(key)) {
-            return Found.SKIPPED;
+        if ((found == Found.CHANGED || found == Found.DELETED) && hasFixedSnapshot()) {
+            throw new SqlException(
+                    SqlState.T_R_SERIALIZATION_FAILURE,
+                    "could not serialize access due to concurrent update");
         }
-        var now = transaction.getNewest(key);
-        boolean isSame = now != null && now.revision() == seen;
-        var move = isSame || seen == 0 ? null : transaction.moves().find(key, seen);
-        while (move != null) {
-            if (move.to() == null) {
-                return gone(key, now);
+        return found;
+    }
+
+    private boolean hasFixedSnapshot() {
+        return transaction.isolation() != Isolation.READ_COMMITTED;
+    }
+
+    /// Goes from key to key until the row is locked where it is now. A key that the statement has
+    /// written may have been another row's at the snapshot, so that row is followed too.
+    ///
+    /// @param seen the revision that was read; 0 for this transaction's own write
+    private Found follow(long seen, Strength strength) {
+        long since = seen;
+        while (true) {
+            boolean isWritten = transaction.hasJustWritten(key);
+            if (!isWritten && !lock(strength)) {
+                return Found.BUSY;
+            }
+            var now = transaction.getNewest(key);
+            boolean isSame = seen == 0 || (since == seen && now != null && now.revision() == seen);
+            var move = isSame ? null : transaction.moves().find(key, since);
+            if (move == null && isWritten) {
+                return Found.SELF_MODIFIED;
+            }
+            if (move == null && now != null) {
+                keep(now, strength);
+                boolean isEnough =
+                        isSame
+                                || (since == seen
+                                        && strength == Strength.KEY_SHARE
+                                        && hasSameKeys(now));
+                return isEnough ? Found.UNCHANGED : Found.CHANGED;
+            }
+            if (now == null) {
+                transaction.forgetLock(key);
+            }
+            if (move == null || move.to() == null) {
+                return Found.DELETED;
             }
             key = move.to();
-            if (!lock(key)) {
-                return Found.SKIPPED;
-            }
-            now = transaction.getNewest(key);
-            row[keyColumn] = key;
-            move = transaction.moves().find(key, move.revision());
+            since = move.revision();
         }
+    }
+
+    private void keep(Row now, Strength strength) {
         newest = now;
-        lockedKey = key;
-        if (now == null) {
-            return gone(key, null);
-        }
         if (strength == Strength.KEY_SHARE) {
             transaction.expectPresent(key);
         } else {
             transaction.expectRevision(key, now.revision());
         }
-        return isSame || isStillWanted(row, key, now) ? Found.LOCKED : Found.SKIPPED;
     }
 
-    /// @param other the row that has its key by now
-    private Found gone(byte[] key, @Nullable Row other) {
-        newest = null;
-        if (other == null) {
-            transaction.forgetLock(key);
-        }
-        return Found.SKIPPED;
+    /// FOR KEY SHARE does not conflict with an update that leaves the unique keys alone. It gives
+    /// the version of its snapshot then, as in PostgreSQL.
+    private boolean hasSameKeys(Row now) {
+        var read = transaction.get(key);
+        return read != null && layout.hasSameKeys(decoded(read), decoded(now));
     }
 
     /// False if somebody else has it and the statement goes on without it.
-    private boolean lock(byte[] key) {
+    private boolean lock(Strength strength) {
         if (transaction.lock(key, strength, waiting == 'b' ? Wait.BLOCK : Wait.NEVER)) {
             return true;
         }
@@ -120,27 +130,37 @@ final class RowLock {
         }
         throw new SqlException(
                 SqlState.LOCK_NOT_AVAILABLE,
-                "could not obtain lock on row in relation \"%s\"".formatted(table));
+                "could not obtain lock on row in relation \"%s\"".formatted(layout.table().name()));
     }
 
-    private boolean isStillWanted(@Nullable Object[] row, byte[] key, Row now) {
-        if (shape != null) {
-            @Nullable Object[] fresh = shape.of(key, now);
-            for (int i = 0; i < places.length; i++) {
-                row[places[i]] = fresh[i];
+    /// Replaces the table's columns in a row of the plan if [#take] found a newer version. A
+    /// deleted row loses its key, like the missing side of an outer join.
+    void putNewest(Recheck.Table table, @Nullable Object[] row) {
+        if (found == Found.DELETED) {
+            row[keyColumn] = null;
+        } else if (found == Found.CHANGED) {
+            @Nullable Object[] values =
+                    new RowShape(layout, table.attributes())
+                            .of(key, Objects.requireNonNull(newest));
+            for (int i = 0; i < values.length; i++) {
+                row[table.places()[i]] = values[i];
             }
         }
-        return condition == null || condition.isTrue(row, Evaluator.NO_ROW);
+    }
+
+    /// The key under which [#take] found the row last.
+    byte[] key() {
+        return key;
     }
 
     /// All columns of the row that was locked last.
     @Nullable Object[] lockedRow() {
-        var now = newest;
-        if (now == null) {
-            throw new IllegalStateException("no row is locked");
-        }
+        return decoded(Objects.requireNonNull(newest, "no row is locked"));
+    }
+
+    private @Nullable Object[] decoded(Row row) {
         @Nullable Object[] values = new @Nullable Object[layout.codec().columns()];
-        layout.codec().decodeAll(lockedKey, now.value(), now.offset(), values);
+        layout.codec().decodeAll(key, row.value(), row.offset(), values);
         return values;
     }
 }

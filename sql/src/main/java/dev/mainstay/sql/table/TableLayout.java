@@ -6,6 +6,7 @@ import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.row.RowCodec;
 import dev.mainstay.sql.row.RowForm;
 import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Likeness;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -151,5 +152,22 @@ public final class TableLayout {
         var suffix = new byte[rowKey.length - PREFIX_BYTES];
         System.arraycopy(rowKey, PREFIX_BYTES, suffix, 0, suffix.length);
         return suffix;
+    }
+
+    /// Whether two versions of a row agree in all columns that a foreign key could refer to.
+    boolean hasSameKeys(@Nullable Object[] before, @Nullable Object[] now) {
+        for (var index : table().indexes()) {
+            boolean isKey =
+                    index.isUnique()
+                            && index.predicate() == null
+                            && index.parts().stream().allMatch(part -> part.expression() == null);
+            for (int i = 0; isKey && i < index.parts().size(); i++) {
+                int place = index.parts().get(i).column() - 1;
+                if (!Likeness.isSame(before[place], now[place])) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 }

@@ -6,6 +6,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Expressions;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.query.Query;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +66,7 @@ final class ViewRows implements Rows {
     }
 
     private @Nullable Object @Nullable [] change(@Nullable Object[] row) {
-        var places = Objects.requireNonNull(plan.recheck()).places();
-        @Nullable Object[] before = new @Nullable Object[places.length];
-        for (int i = 0; i < places.length; i++) {
-            before[i] = row[places[i]];
-        }
+        @Nullable Object[] before = Arrays.copyOf(row, plan.table().columns().size());
         if (plan.command() == Query.Command.DELETE) {
             return triggers.before('d', before, null) ? before : null;
         }

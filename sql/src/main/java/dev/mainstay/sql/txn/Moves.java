@@ -4,7 +4,6 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +26,7 @@ public final class Moves {
 
     private final StoreTransaction transaction;
     private final Replica replica;
+    private final FreshRanges fresh;
 
     /// By which keys others know the rows that this transaction has moved.
     private final Map<Key, Key> origins = new HashMap<>();
@@ -36,7 +36,8 @@ public final class Moves {
 
     private record Change(Key key, @Nullable Key before) {}
 
-    Moves(StoreTransaction transaction, Replica replica) {
+    Moves(StoreTransaction transaction, Replica replica, FreshRanges fresh) {
+        this.fresh = fresh;
         this.transaction = transaction;
         this.replica = replica;
     }
@@ -104,20 +105,29 @@ public final class Moves {
         }
     }
 
-    /// What others have done with the row that had this key at revision `since`; null if it stayed
-    /// or was deleted.
+    /// What other transactions have done with the row that had this key in the statement's
+    /// snapshot, or at revision `since` if that is later; null if the row is still there.
+    ///
+    /// Other rows may have had the key meanwhile and left notes of their own. So only the first
+    /// note counts, and only if the row lasted until then.
     public @Nullable Move find(byte[] row, long since) {
-        var note = transaction.getNewest(key(row));
-        if (note == null || note.revision() <= since) {
-            boolean isThere = transaction.hasWritten(row) || replica.hasLasted(row, since);
-            return isThere ? null : new Move(null, since);
+        long from = Math.max(since, transaction.views.seen().view().position().revision());
+        var now = replica.record(row);
+        if (fresh.contains(row) || (now != null && Reliance.revision(now) <= from)) {
+            return null;
         }
-        boolean isGone = note.value().length == note.offset();
-        return new Move(
-                isGone
-                        ? null
-                        : Arrays.copyOfRange(note.value(), note.offset(), note.value().length),
-                note.revision());
+        try (var view = replica.open()) {
+            var note = view.history().firstWrittenAfter(Key.wrap(key(row)), from);
+            if (note == null) {
+                return now != null && replica.hasLasted(row, from) ? null : new Move(null, from);
+            }
+            boolean isMoved =
+                    note.value().length > 0
+                            && (from < view.historyFloor()
+                                    || view.history()
+                                            .hasLasted(Key.wrap(row), from, note.modRevision()));
+            return new Move(isMoved ? note.value() : null, note.modRevision());
+        }
     }
 
     private static byte[] key(byte[] row) {

@@ -69,7 +69,7 @@ final class StoreTransaction implements Transaction {
         reliance = new Reliance(fresh);
         tables = new TablesInUse(replica, locks, reliance);
         claims = new Claims(replica, locks);
-        moves = new Moves(this, replica);
+        moves = new Moves(this, replica, fresh);
         kept = new KeptLocks(this, replica, reliance, fresh);
         savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, kept);
     }

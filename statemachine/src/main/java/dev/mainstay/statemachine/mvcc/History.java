@@ -54,6 +54,22 @@ public final class History {
         return reader.written(key, revision);
     }
 
+    /// The oldest version of the key that was written after `revision`, also if the key was deleted
+    /// since; null if none is kept.
+    public @Nullable Version firstWrittenAfter(Key key, long revision) {
+        return reader.firstWrittenAfter(key, revision);
+    }
+
+    /// Whether the key, which existed at revision `from`, was not deleted before revision `until`,
+    /// which replaced or deleted it.
+    public boolean hasLasted(Key key, long from, long until) {
+        var version = ended(key, until);
+        while (version != null && version.modRevision() > from) {
+            version = ended(key, version.modRevision());
+        }
+        return version != null;
+    }
+
     /// What `revision` replaced or deleted under the key.
     public @Nullable Version ended(Key key, long revision) {
         return reader.ended(revision, key);

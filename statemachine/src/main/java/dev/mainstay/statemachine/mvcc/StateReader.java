@@ -46,6 +46,22 @@ public final class StateReader {
         return older(noted > 0 ? endedRow(noted, key) : newest, key, revision);
     }
 
+    /// The oldest version that was written after `revision`, or null if none is kept.
+    public @Nullable Version firstWrittenAfter(Key key, long revision) {
+        long end = revision;
+        byte[] row;
+        do {
+            end = firstNoted(key, end);
+            row = end > 0 ? endedRow(end, key) : rows.get(Family.CURRENT, key.bytes());
+        } while (end > 0 && (row == null || Records.modRevision(row) <= revision));
+        byte[] first = null;
+        while (row != null && Records.modRevision(row) > revision) {
+            first = row;
+            row = endedRow(Records.modRevision(row), key);
+        }
+        return first == null ? null : Records.version(key.bytes(), first);
+    }
+
     /// The first noted end of a version of the key after `revision`, or 0.
     private long firstNoted(Key key, long revision) {
         var from = Records.endedKey(key, revision + 1);

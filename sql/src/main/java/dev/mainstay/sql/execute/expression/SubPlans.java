@@ -15,7 +15,21 @@ final class SubPlans {
 
     private SubPlans() {}
 
+    /// The key under which all uses of an uncorrelated subquery find its one result.
+    private record Uncorrelated(int plan) {}
+
+    /// A subquery without arguments runs once, wherever the plan has copied it to. The recheck of a
+    /// locked row must see the same result as the scan, also of `random()` or SKIP LOCKED.
     static Evaluator compile(Expr.SubPlan subPlan, Compiler compiler) {
+        return subPlan.test() == null && subPlan.arguments().isEmpty()
+                ? compiler.execution.shared(
+                        new Uncorrelated(subPlan.plan()),
+                        Evaluator.class,
+                        () -> evaluator(subPlan, compiler))
+                : evaluator(subPlan, compiler);
+    }
+
+    private static Evaluator evaluator(Expr.SubPlan subPlan, Compiler compiler) {
         return switch (subPlan.kind()) {
             case EXISTS -> new SubPlanResult(subPlan, compiler, SubPlans::exists);
             case EXPR -> new SubPlanResult(subPlan, compiler, SubPlans::single);

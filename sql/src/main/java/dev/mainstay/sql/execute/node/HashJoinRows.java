@@ -116,6 +116,8 @@ final class HashJoinRows implements Rows {
             }
             if (OuterLoopRows.isFor(kind)) {
                 table.match(candidate);
+            } else if (kind == JoinKind.SEMI_WITH_PARTNER) {
+                row = null;
             }
             System.arraycopy(inner, 0, output, leftWidth, output.length - leftWidth);
             return output;
@@ -127,7 +129,7 @@ final class HashJoinRows implements Rows {
     /// What a left row without partners gives.
     private @Nullable Object @Nullable [] alone(@Nullable Object[] outer) {
         return switch (kind) {
-            case INNER, RIGHT, SEMI -> null;
+            case INNER, RIGHT, SEMI, SEMI_WITH_PARTNER -> null;
             case ANTI -> parts.mayHavePartner() ? null : outer;
             case LEFT, FULL -> {
                 Arrays.fill(output, leftWidth, output.length, null);

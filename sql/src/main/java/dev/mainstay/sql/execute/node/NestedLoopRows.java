@@ -81,7 +81,7 @@ final class NestedLoopRows implements Rows {
             right.rewind();
         }
         hasRightBegun = true;
-        if (kind == JoinKind.INNER || kind == JoinKind.LEFT) {
+        if (kind != JoinKind.SEMI && kind != JoinKind.ANTI) {
             System.arraycopy(outer, 0, output, 0, leftWidth);
         }
     }
@@ -103,6 +103,9 @@ final class NestedLoopRows implements Rows {
             if (kind == JoinKind.SEMI) {
                 row = null;
                 return outer;
+            }
+            if (kind == JoinKind.SEMI_WITH_PARTNER) {
+                row = null;
             }
             System.arraycopy(inner, 0, output, leftWidth, output.length - leftWidth);
             return output;

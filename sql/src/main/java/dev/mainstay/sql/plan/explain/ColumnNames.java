@@ -190,7 +190,7 @@ final class ColumnNames {
             case LEFT -> "Left";
             case RIGHT -> "Right";
             case FULL -> "Full";
-            case SEMI -> "Semi";
+            case SEMI, SEMI_WITH_PARTNER -> "Semi";
             case ANTI -> "Anti";
         };
     }

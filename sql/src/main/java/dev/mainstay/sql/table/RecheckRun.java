@@ -1,0 +1,86 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.plan.Recheck;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query.JoinKind;
+import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs a [Recheck] for one step of one statement. It compiles nothing until a row has changed, so
+/// a statement that meets no concurrent update does not pay for it.
+final class RecheckRun {
+
+    private final Recheck plan;
+    private final List<RowLock> locks;
+    private final Execution execution;
+    private final IdentityHashMap<Expr, Evaluator> compiled = new IdentityHashMap<>(0);
+
+    /// @param locks those of the step, in the order of the plan's tables
+    RecheckRun(Recheck plan, List<RowLock> locks, Execution execution) {
+        this.plan = plan;
+        this.locks = locks;
+        this.execution = execution;
+    }
+
+    /// The row that the plan gives for the versions that are locked now, or null if it gives none.
+    /// The row that was read stays as it is.
+    @Nullable Object @Nullable [] run(@Nullable Object[] read) {
+        @Nullable Object[] row = Arrays.copyOf(read, plan.width());
+        for (int i = 0; i < locks.size(); i++) {
+            locks.get(i).putNewest(plan.tables().get(i), row);
+        }
+        return givesRow(plan.join(), row) ? row : null;
+    }
+
+    private boolean givesRow(Recheck.Join join, @Nullable Object[] row) {
+        boolean isThere = join.kind() == JoinKind.INNER ? inner(join, row) : outer(join, row);
+        if (isThere) {
+            for (var column : join.computed()) {
+                row[column.place()] = evaluator(column.value()).value(row, Evaluator.NO_ROW);
+            }
+        }
+        return isThere;
+    }
+
+    private boolean inner(Recheck.Join join, @Nullable Object[] row) {
+        for (var input : join.inputs()) {
+            if (!givesRow(input, row)) {
+                return false;
+            }
+        }
+        return holds(join.condition(), row);
+    }
+
+    private boolean outer(Recheck.Join join, @Nullable Object[] row) {
+        var left = join.inputs().getFirst();
+        var right = join.inputs().getLast();
+        if (!givesRow(left, row)) {
+            setNull(left, row);
+            return join.kind() == JoinKind.FULL && givesRow(right, row);
+        }
+        if (!givesRow(right, row) || !holds(join.condition(), row)) {
+            setNull(right, row);
+        }
+        return true;
+    }
+
+    private static void setNull(Recheck.Join side, @Nullable Object[] row) {
+        for (int place : side.nulled()) {
+            row[place] = null;
+        }
+    }
+
+    private boolean holds(@Nullable Expr condition, @Nullable Object[] row) {
+        return condition == null || evaluator(condition).isTrue(row, Evaluator.NO_ROW);
+    }
+
+    private Evaluator evaluator(Expr expression) {
+        return compiled.computeIfAbsent(
+                expression, _ -> Expressions.compile(expression, execution));
+    }
+}
