@@ -147,7 +147,8 @@ select 1 \; select 2;
 table orders;
 \unset FETCH_COUNT
 \encoding
-\echo :SERVER_VERSION_NUM :ENCODING :USER :DBNAME
+select :SERVER_VERSION_NUM / 10000 as major_version;
+\echo :ENCODING :USER :DBNAME
 \timing on
 \timing off
 \c - clerk

@@ -386,6 +386,8 @@ class FailureTest {
             var leader = group.awaitLeader();
             assertThat(lost(leader, "put", Footprint.GROWS)).isDone();
             assertThat(lost(leader, "delete", Footprint.DELETES)).isNotDone();
+            // The space is checked again when a command leaves the queue.
+            Await.until("applied", () -> leader.machine().has("delete"));
 
             free.set(125);
             Await.until("noticed", () -> lost(leader, "late", Footprint.DELETES).isDone());
