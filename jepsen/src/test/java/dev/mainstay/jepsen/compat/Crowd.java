@@ -23,10 +23,14 @@ final class Crowd implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String INSERT = "insert into crowd values (1)";
 
+    /// For sessions that become a standby's when their node does.
+    private static final String KEPT = "&options=-c%20ha.on_demote=keep";
+
     /// What active sessions do, in turn, and the only errors that they may get.
     private enum Work {
         READS("", "select count(*) from crowd", Set.of()),
-        WRITES("", INSERT, Set.of("25006", "40001")),
+        WRITES("", INSERT, Set.of()),
+        WRITES_UNTIL_DEMOTED(KEPT, INSERT, Set.of("25006", "40001")),
         WRITES_ROUTED(Queries.ROUTED, INSERT, Set.of());
 
         private final String options;
@@ -61,7 +65,7 @@ final class Crowd implements AutoCloseable {
         var first = connect(Queries.ROUTED);
         eventually(() -> rows(first, "drop table if exists crowd; create table crowd (n int)"));
         for (int i = 0; i < idleCount; i++) {
-            idle.add(connect(""));
+            idle.add(connect(KEPT));
         }
         for (int i = 0; i < activeCount; i++) {
             var work = Work.values()[i % Work.values().length];

@@ -83,6 +83,7 @@ class OneMemberTest {
         assertThat(alter("'n1', 'synchronous_commit', 'off'")).startsWith("55P02 ");
         assertThat(alter("NULL, 'work_mem', '1MB'")).startsWith("22004 ");
 
+        Clients.answer(session, "SET ha.on_demote = keep");
         replica.setStandby(true);
         assertThat(alter("'n1', 'work_mem', '1MB'")).startsWith("25006 ");
         replica.setStandby(false);

@@ -187,6 +187,16 @@ final class RawClient implements AutoCloseable {
         return show(type, ByteBuffer.wrap(body));
     }
 
+    /// The payload of the next message, which must be a notification.
+    String nextPayload() throws IOException {
+        if (in.readUnsignedByte() != 'A') {
+            throw new IOException("not a notification");
+        }
+        var body = ByteBuffer.wrap(in.readNBytes(in.readInt() - 4)).position(Integer.BYTES);
+        var _ = text(body);
+        return text(body);
+    }
+
     private static String show(char type, ByteBuffer body) {
         return switch (type) {
             case 'Z' -> "Ready(" + (char) body.get() + ")";

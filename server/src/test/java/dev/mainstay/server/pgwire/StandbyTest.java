@@ -6,23 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.postgresql.PGConnection;
-import org.postgresql.ds.PGSimpleDataSource;
-import org.postgresql.util.PSQLException;
 
 /// Sessions of a node that another one leads.
 class StandbyTest {
+
+    private static final Pattern ERROR = Pattern.compile("Error\\((.*)\\) Ready");
 
     private final MemoryReplica replica = new MemoryReplica();
     private PgPort server;
@@ -31,6 +30,10 @@ class StandbyTest {
     @BeforeEach
     void open() throws IOException, SQLException {
         server = DevServer.open(0, replica);
+        try (var first = connect()) {
+            // These sessions become a standby's when the node does; DemotionTest has the default.
+            Clients.answer(first, "ALTER SYSTEM SET ha.on_demote = keep");
+        }
         session = connect();
     }
 
@@ -166,12 +169,23 @@ class StandbyTest {
         for (var line : standbyAnswers()) {
             var parts = line.split("\t", -1);
             expected.put(parts[0], parts[parts.length - 1]);
-            try (var fresh = connect()) {
-                answers.put(parts[0], last(fresh, parts[0].split("; ", -1)));
-            }
+            answers.put(parts[0], inNewSession(parts[0].split("; ", -1)));
         }
 
         assertThat(answers).isEqualTo(expected);
+    }
+
+    /// The first error, or that there was none.
+    private String inNewSession(String... statements) throws IOException {
+        try (var client = new RawClient(server.port(), "postgres")) {
+            for (var sql : statements) {
+                var error = ERROR.matcher(client.run("Q " + sql));
+                if (error.find()) {
+                    return error.group(1);
+                }
+            }
+            return "ok";
+        }
     }
 
     private static List<String> standbyAnswers() throws IOException {
@@ -184,19 +198,9 @@ class StandbyTest {
     /// The first error, or that there was none.
     private static String last(Connection session, String... statements) throws SQLException {
         for (var sql : statements) {
-            try (var statement = session.createStatement()) {
-                if (sql.startsWith("COPY")) {
-                    ((PGConnection) session).getCopyAPI().copyOut(sql, new StringWriter());
-                } else {
-                    statement.execute(sql);
-                }
-            } catch (PSQLException e) {
-                var message = e.getServerErrorMessage();
-                return message == null
-                        ? String.valueOf(e.getMessage())
-                        : message.getSQLState() + " " + message.getMessage();
-            } catch (IOException e) {
-                throw new AssertionError(e);
+            var answer = Clients.answer(session, sql);
+            if (answer.matches("(?s)\\w{5} .*")) {
+                return answer;
             }
         }
         return "ok";
@@ -267,8 +271,8 @@ class StandbyTest {
     @Test
     void whatIsNotifiedOnTheLeader_isHeardOnAStandby_inTheOrderOfCommits() throws Exception {
         try (var standby = DevServer.open(0, new MemoryReplica(replica).standby());
-                var listener = Clients.connect(standby)) {
-            last(listener, "LISTEN a", "LISTEN b");
+                var listener = new RawClient(standby.port(), "postgres")) {
+            listener.run("Q LISTEN a; LISTEN b");
             answer("NOTIFY b, 'first'");
             answer("BEGIN");
             answer("NOTIFY a, 'second'");
@@ -281,13 +285,9 @@ class StandbyTest {
             answer("ROLLBACK");
             answer("NOTIFY b, 'last'");
 
-            var heard = new ArrayList<String>();
-            while (!heard.contains("last")) {
-                for (var one : listener.unwrap(PGConnection.class).getNotifications(10_000)) {
-                    heard.add(one.getParameter());
-                }
+            for (var payload : List.of("first", "second", "third", "last")) {
+                assertThat(listener.nextPayload()).isEqualTo(payload);
             }
-            assertThat(heard).containsExactly("first", "second", "third", "last");
         }
     }
 
@@ -343,26 +343,25 @@ class StandbyTest {
     }
 
     @Test
-    void m4_pgjdbcHearsWhetherItsNextTransactionMayWrite_onlyWhenTheRoleChanges() throws Exception {
-        var driver = session.unwrap(PGConnection.class);
-        answer("BEGIN READ ONLY");
-        assertThat(driver.getParameterStatus("transaction_read_only")).isNull();
+    void m4_aClientHearsWhetherItsNextTransactionMayWrite_onlyWhenTheRoleChanges()
+            throws Exception {
+        try (var client = new RawClient(server.port(), "postgres")) {
+            assertThat(client.run("Q BEGIN READ ONLY")).doesNotContain("transaction_read_only");
 
-        replica.setStandby(true);
-        answer("SELECT 1");
-        assertThat(driver.getParameterStatus("transaction_read_only")).isEqualTo("on");
+            replica.setStandby(true);
+            assertThat(client.run("Q SELECT 1")).contains("transaction_read_only=on");
 
-        replica.setStandby(false);
-        assertThat(answer("SHOW transaction_read_only")).isEqualTo("on");
-        assertThat(driver.getParameterStatus("transaction_read_only")).isEqualTo("off");
+            replica.setStandby(false);
+            assertThat(client.run("Q SHOW transaction_read_only"))
+                    .contains("Row(on)", "transaction_read_only=off");
 
-        answer("COMMIT");
-        replica.setStandby(true);
-        answer("SET default_transaction_read_only = on");
-        replica.setStandby(false);
-        answer("SELECT 1");
-        assertThat(driver.getParameterStatus("in_hot_standby")).isEqualTo("off");
-        assertThat(driver.getParameterStatus("transaction_read_only")).isEqualTo("on");
+            client.run("Q COMMIT");
+            replica.setStandby(true);
+            client.run("Q SET default_transaction_read_only = on");
+            replica.setStandby(false);
+            assertThat(client.run("Q SELECT 1"))
+                    .contains("in_hot_standby=off transaction_read_only=on");
+        }
     }
 
     @Test
@@ -582,9 +581,7 @@ class StandbyTest {
         answer(
                 "CREATE FUNCTION who() RETURNS text SECURITY DEFINER LANGUAGE plpgsql"
                         + " AS 'BEGIN RETURN current_user; END'");
-        var source = new PGSimpleDataSource();
-        source.setUrl("jdbc:postgresql://127.0.0.1:%d/postgres?user=app".formatted(server.port()));
-        try (var app = source.getConnection()) {
+        try (var app = Clients.connect(server, "app")) {
             assertThat(Clients.answer(app, "SET ROLE postgres"))
                     .isEqualTo("42501 permission denied to set role \"postgres\"");
             assertThat(Clients.answer(app, "SELECT set_config('role', 'postgres', false)"))
@@ -597,11 +594,14 @@ class StandbyTest {
             assertThat(Clients.answer(app, "DISCARD ALL")).isEmpty();
         }
         answer("ALTER ROLE app SET role = postgres");
-        try (var app = source.getConnection()) {
+        try (var app = Clients.connect(server, "app")) {
             assertThat(Clients.answer(app, "SELECT current_user")).isEqualTo("app");
         }
-        source.setOptions("-c role=postgres");
-        assertThatThrownBy(source::getConnection).hasMessageContaining("permission denied");
+        var url =
+                "jdbc:postgresql://127.0.0.1:%d/postgres?user=app&options=-c%%20role=postgres"
+                        .formatted(server.port());
+        assertThatThrownBy(() -> DriverManager.getConnection(url))
+                .hasMessageContaining("permission denied");
     }
 
     @Test
@@ -666,10 +666,7 @@ class StandbyTest {
     void sessionsAreStopped_byThoseWhoMay() throws SQLException {
         answer("CREATE ROLE r");
         answer("CREATE ROLE victim LOGIN");
-        var source = new PGSimpleDataSource();
-        source.setUrl(
-                "jdbc:postgresql://127.0.0.1:%d/postgres?user=victim".formatted(server.port()));
-        try (var victim = source.getConnection();
+        try (var victim = Clients.connect(server, "victim");
                 var other = connect()) {
             var pid = Clients.answer(victim, "SELECT pg_backend_pid()");
             Clients.answer(other, "SET ROLE r");

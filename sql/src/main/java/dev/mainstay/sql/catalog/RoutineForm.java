@@ -23,8 +23,8 @@ final class RoutineForm {
                 .flag(routine.isLeakproof())
                 .letter(routine.parallel())
                 .text(routine.cost())
-                .text(routine.rows())
-                .texts(routine.settings())
+                .text(routine.rows());
+        StoredForm.settings(to, routine.settings())
                 .text(routine.source())
                 .flag(routine.isStandard())
                 .list(routine.references(), RelationForm::reference);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.EnumValue;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,7 @@ public final class StoredForm {
                             .list(g.list(), StoredForm::grant);
             case Membership m ->
                     to.number(m.role()).number(m.member()).number(m.grantor()).flag(m.isAdmin());
-            case RoleSettings s -> to.number(s.database()).number(s.role()).texts(s.values());
+            case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
             case TableStatistics s ->
                     to.number(s.relation())
                             .number(s.rows())
@@ -106,6 +107,15 @@ public final class StoredForm {
                             from.number(), from.text(), from.number(), from.number(), from.text());
             default -> throw new IllegalStateException("unknown catalog object " + (char) key[1]);
         };
+    }
+
+    /// Parameters with their values. An older build would not apply a value that it does not know.
+    static FieldSink settings(FieldSink to, Map<String, String> values) {
+        values.forEach((name, value) ->
+                to.uses(
+                        Feature.ROUTE_ON_DEMOTE,
+                        name.startsWith("ha.on_demote") && value.equalsIgnoreCase("route")));
+        return to.texts(values);
     }
 
     private static void statistics(FieldSink to, TableStatistics.Column column) {

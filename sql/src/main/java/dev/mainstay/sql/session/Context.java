@@ -26,6 +26,7 @@ final class Context {
 
     final Client client;
     final Settings settings;
+    final SessionRole role;
     final TransactionBlock block;
     final Cancellation cancellation;
     final NamedStatements statements = new NamedStatements();
@@ -69,7 +70,8 @@ final class Context {
         this.client = client;
         this.state = new SessionState(this);
         this.settings = new Settings(state);
-        this.block = new TransactionBlock(node.database(), settings);
+        this.role = new SessionRole(node.database(), settings);
+        this.block = new TransactionBlock(node.database(), settings, role);
         this.cancellation = new Cancellation(this::wake);
         this.catalog = new SessionCatalog(node.catalog());
         this.env = new SessionEnv(this);

@@ -32,16 +32,12 @@ public final class Session implements AutoCloseable {
     private final PortalRunner portals;
     private final Activities activity;
 
-    /// Whether its node led when that was last looked at. Volatile: see [#followRole].
-    private volatile boolean wasLeaders;
-
     Session(Context context) {
         this.context = context;
         this.client = context.client;
         this.compiler = new Compiler(context);
         this.portals = new PortalRunner(context, compiler);
         this.activity = new Activities(context);
-        wasLeaders = !context.node.database().isStandby();
     }
 
     public int processId() {
@@ -246,13 +242,7 @@ public final class Session implements AutoCloseable {
 
     /// Obeys `ha.on_demote`. One thread other than the session's.
     void followRole(boolean leads) {
-        boolean isDemoted = wasLeaders && !leads;
-        wasLeaders = leads;
-        boolean hasClient = context.login.address() != null;
-        if (isDemoted
-                && hasClient
-                && context.settings.get("ha.on_demote").equals("terminate")
-                && context.block.isStandby()) {
+        if (context.role.follow(leads) && context.login.address() != null) {
             terminate();
         }
     }

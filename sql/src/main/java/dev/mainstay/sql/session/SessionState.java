@@ -164,7 +164,12 @@ final class SessionState implements Backend, Settings.Session {
 
     @Override
     public boolean isStandby() {
-        return context.block.isStandby();
+        return context.role.isStandby();
+    }
+
+    @Override
+    public boolean isInRecovery() {
+        return context.role.isInRecovery();
     }
 
     @Override
@@ -272,7 +277,7 @@ final class SessionState implements Backend, Settings.Session {
     }
 
     private String primary() {
-        var leader = isStandby() ? context.env.service(Cluster.class).leaderAddress() : null;
+        var leader = isInRecovery() ? context.env.service(Cluster.class).leaderAddress() : null;
         return leader == null ? "" : Cluster.Addresses.connectionText(leader);
     }
 

@@ -51,6 +51,7 @@ final class TransactionBlock {
 
     private final Database database;
     private final Settings settings;
+    private final SessionRole role;
     private final List<Savepoint> savepoints = new ArrayList<>();
 
     /// Volatile, because others may cancel it.
@@ -83,7 +84,8 @@ final class TransactionBlock {
     /// Whether `committedLsn` may lack what the session has committed.
     private boolean isEarly;
 
-    TransactionBlock(Database database, Settings settings) {
+    TransactionBlock(Database database, Settings settings, SessionRole role) {
+        this.role = role;
         this.database = database;
         this.settings = settings;
     }
@@ -112,10 +114,9 @@ final class TransactionBlock {
                 settings.isOn("default_transaction_deferrable"));
     }
 
-    /// Whether this session's statements only read what this node has, because another one leads.
-    /// With `ha.route = leader` they write from here.
+    /// See [SessionRole#isStandby].
     boolean isStandby() {
-        return database.isStandby() && !settings.get("ha.route").equals("leader");
+        return role.isStandby();
     }
 
     /// Whether the present transaction began as a standby's.

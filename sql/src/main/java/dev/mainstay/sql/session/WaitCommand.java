@@ -121,7 +121,7 @@ final class WaitCommand {
         long patience = TimeUnit.MILLISECONDS.toNanos(options.timeoutMillis);
         while (true) {
             boolean isForStandby = !options.mode.isEmpty() && !isForPrimary;
-            if (isForStandby && !context.state.isStandby()) {
+            if (isForStandby && !context.state.isInRecovery()) {
                 return notInRecovery(options);
             }
             long now = reached(options);

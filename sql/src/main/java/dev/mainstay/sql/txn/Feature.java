@@ -6,6 +6,9 @@ package dev.mainstay.sql.txn;
 public enum Feature {
     /// SQL's keys, transactions in parts, and everything else that the first release with SQL does.
     SQL(2, "SQL"),
+
+    /// The value `route` of `ha.on_demote`, where it is stored for a role, database or function.
+    ROUTE_ON_DEMOTE(3, "ha.on_demote = route"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -66,8 +66,8 @@ final class ClusterTables {
         return request.env().service(Cluster.class);
     }
 
-    private static boolean isStandby(Request request) {
-        return request.env().service(Backend.class).isStandby();
+    private static boolean isInRecovery(Request request) {
+        return request.env().service(Backend.class).isInRecovery();
     }
 
     private static long now() {
@@ -77,7 +77,7 @@ final class ClusterTables {
     /// One row a follower that answers. It was asked just now. A follower tells of entries only
     /// once they are on its disk, so what is sent and written is known no sooner.
     private static void senders(Request request) {
-        if (isStandby(request)) {
+        if (isInRecovery(request)) {
             return;
         }
         var self = cluster(request).self();
@@ -176,7 +176,7 @@ final class ClusterTables {
     }
 
     private static void receiver(Request request) {
-        if (!isStandby(request)) {
+        if (!isInRecovery(request)) {
             return;
         }
         var position = cluster(request).position();

@@ -47,6 +47,10 @@ public interface Backend {
     /// Whether it can only read because another node leads.
     boolean isStandby();
 
+    /// Whether it is shown that another node leads; also true for a session that goes on writing
+    /// after its node has lost the leadership.
+    boolean isInRecovery();
+
     /// The transaction's number; assigned by this call if it has none.
     long transactionId();
 

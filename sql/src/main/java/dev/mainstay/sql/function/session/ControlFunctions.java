@@ -127,7 +127,7 @@ public final class ControlFunctions {
     }
 
     private static Object recovery(Call call) {
-        boolean isStandby = call.env().service(Backend.class).isStandby();
+        boolean isStandby = call.env().service(Backend.class).isInRecovery();
         var now = cluster(call).position();
         return new Row()
                 .add(Oids.PG_LSN, isStandby ? now.lsn() : 0L)

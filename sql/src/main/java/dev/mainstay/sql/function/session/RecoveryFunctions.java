@@ -25,13 +25,13 @@ public final class RecoveryFunctions {
         }
         builtins.zero(
                         "pg_last_wal_receive_lsn",
-                        call -> isStandby(call) ? cluster(call).position().lsn() : null)
+                        call -> isInRecovery(call) ? cluster(call).position().lsn() : null)
                 .zero(
                         "pg_last_wal_replay_lsn",
-                        call -> isStandby(call) ? replayed(call).lsn() : null)
+                        call -> isInRecovery(call) ? replayed(call).lsn() : null)
                 .zero(
                         "pg_last_xact_replay_timestamp",
-                        call -> isStandby(call) ? replayed(call).micros() : null)
+                        call -> isInRecovery(call) ? replayed(call).micros() : null)
                 .zero("pg_is_wal_replay_paused", call -> inRecovery(call, isPaused(call)))
                 .zero(
                         "pg_get_wal_replay_pause_state",
@@ -50,8 +50,8 @@ public final class RecoveryFunctions {
         return call.env().service(Cluster.class);
     }
 
-    private static boolean isStandby(Call call) {
-        return call.env().service(Backend.class).isStandby();
+    private static boolean isInRecovery(Call call) {
+        return call.env().service(Backend.class).isInRecovery();
     }
 
     private static Object current(Call call) {
@@ -88,8 +88,9 @@ public final class RecoveryFunctions {
                 .anyMatch(node -> node.name().equals(self) && node.votes());
     }
 
+    /// A session that writes may ask for the position of its commits, wherever the leader is.
     private static void checkLeader(Call call) {
-        if (isStandby(call)) {
+        if (call.env().service(Backend.class).isStandby()) {
             throw inProgress("WAL control functions");
         }
     }
@@ -107,7 +108,7 @@ public final class RecoveryFunctions {
     }
 
     private static Object inRecovery(Call call, Object answer) {
-        if (isStandby(call)) {
+        if (isInRecovery(call)) {
             return answer;
         }
         throw new SqlException(

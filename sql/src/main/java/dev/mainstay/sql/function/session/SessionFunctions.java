@@ -30,7 +30,7 @@ public final class SessionFunctions {
                 .zero("current_database", call -> backend(call).database())
                 .zero("pg_backend_pid", call -> backend(call).processId())
                 .zero("pg_trigger_depth", call -> call.env().service(TriggerCalls.class).depth())
-                .zero("pg_is_in_recovery", call -> backend(call).isStandby())
+                .zero("pg_is_in_recovery", call -> backend(call).isInRecovery())
                 .zero("pg_client_encoding", call -> call.env().setting("client_encoding"))
                 .zero("getdatabaseencoding", _ -> "UTF8")
                 .zero(
