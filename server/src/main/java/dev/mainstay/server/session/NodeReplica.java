@@ -374,7 +374,7 @@ public final class NodeReplica implements Replica {
     }
 
     @Override
-    public Answer commit(Effects effects) {
+    public Answer commitForClient(Effects effects) {
         checkReach();
         awaitFormat();
         var id = effects.id();

@@ -15,12 +15,18 @@ public interface Database {
     /// and outlive every leader.
     Transaction beginOnNode(long lockTimeoutMillis);
 
-    /// Returns when a majority has it on disk and this node shows it. 40001 on a conflict, 08007 if
-    /// the outcome is unknown; either way the transaction is over.
+    /// Returns when a majority has it on disk and this node shows it. 40001 on a conflict, 57P03 if
+    /// the outcome is unknown; either way the transaction is over. For the engine's own
+    /// transactions: see [InnerCommits].
     default void commit(Transaction transaction) {
-        commit(transaction, null, 0);
+        InnerCommits.run(() -> {
+            commit(transaction, null, 0);
+            return transaction;
+        });
     }
 
+    /// Commits a client's transaction: an unknown outcome is 08007.
+    ///
     /// @param attempt of [#attempt], if the client has given the transaction a key
     /// @param timeoutMillis see [Replica.Effects]
     void commit(Transaction transaction, @Nullable Attempt attempt, long timeoutMillis);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.statemachine.command.TxnId;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,13 +16,34 @@ final class OwnNumbers {
     private final Set<Long> open = ConcurrentHashMap.newKeySet();
 
     /// Guarded by itself. In progress are those whose commit was sent, with no answer.
-    private final Map<Long, TransactionStatus> ended =
-            new LinkedHashMap<>() {
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Long, TransactionStatus> eldest) {
-                    return size() > KEPT;
-                }
-            };
+    private final Map<Long, TransactionStatus> ended = recent();
+
+    /// Guarded by itself: the ids of the transactions that the log knows by an idempotency key.
+    private final Map<Long, TxnId> keyed = recent();
+
+    private static <V> Map<Long, V> recent() {
+        return new LinkedHashMap<>() {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<Long, V> eldest) {
+                return size() > KEPT;
+            }
+        };
+    }
+
+    /// Notes that a transaction is proposed under another id than its number.
+    void proposeAs(long number, TxnId id) {
+        if (number != 0) {
+            synchronized (keyed) {
+                keyed.put(number, id);
+            }
+        }
+    }
+
+    TxnId idInLog(long number) {
+        synchronized (keyed) {
+            return keyed.getOrDefault(number, new TxnId(0, number));
+        }
+    }
 
     void begin(long id) {
         open.add(id);

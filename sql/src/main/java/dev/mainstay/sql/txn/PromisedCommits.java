@@ -52,7 +52,7 @@ final class PromisedCommits {
         if (author == null && !session.isUnderWay()) {
             // What is no longer under way may have been lost.
             session.checkNothingLost();
-            return replica.commit(effects);
+            return replica.commitForClient(effects);
         }
         long term = replica.term();
         if (session.isUnderWay() && session.term() != term) {
@@ -71,7 +71,7 @@ final class PromisedCommits {
                 return promise(transaction, fenced, session, author, place);
             }
         }
-        return replica.commit(isAfterOthers ? fenced : effects);
+        return replica.commitForClient(isAfterOthers ? fenced : effects);
     }
 
     /// Void in another term. So the locks of tables are enough, and their descriptors may get new

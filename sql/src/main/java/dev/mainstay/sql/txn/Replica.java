@@ -84,15 +84,22 @@ public interface Replica {
     @Nullable TransactionStatus annul(TxnId id);
 
     /// Proposes the effects and waits until they are applied here. `conflict` and `committed` are
-    /// values, since both happen to correct programs.
-    Answer commit(Effects effects);
+    /// values, since both happen to correct programs. 08007 names the id of the effects, so they
+    /// must be those of a client's own transaction.
+    Answer commitForClient(Effects effects);
+
+    /// As [#commitForClient], for what the engine writes on its own behalf, such as a block of a
+    /// sequence or a part of a load. Never fails with 08007.
+    default Answer commit(Effects effects) {
+        return InnerCommits.run(() -> commitForClient(effects));
+    }
 
     /// As [#commit], for effects that only a change of leader can refuse. Returns null if this
     /// node, leading in their `lockTerm`, has given them their place in the log before they were
     /// decided; then `over` hears once, on any thread, what became of them, and must not block.
     default @Nullable Answer commitEarly(
             Effects effects, EarlyCommits.Author author, Consumer<TransactionStatus> over) {
-        return commit(effects);
+        return commitForClient(effects);
     }
 
     /// What a transaction wants to write, and what it relied on.

@@ -90,6 +90,7 @@ public final class StoreDatabase implements Database {
             Leftovers.abandon(transaction, id -> !numbers.isOpen(id) && !locks.isForeign(id));
             forgetMoves(transaction);
             commit(transaction);
+            attempts.forgetOld();
             return Leftovers.deletePiece(replica);
         } catch (RuntimeException e) {
             rollback(transaction);
@@ -150,7 +151,23 @@ public final class StoreDatabase implements Database {
         commit(
                 (StoreTransaction) transaction,
                 attempt,
-                effects -> replica.commit(effects.within(timeoutMillis)));
+                effects ->
+                        propose(
+                                (StoreTransaction) transaction,
+                                attempt,
+                                effects.within(timeoutMillis)));
+    }
+
+    private Replica.Answer propose(
+            StoreTransaction transaction, @Nullable Attempt attempt, Replica.Effects effects) {
+        if (attempt == null) {
+            return replica.commitForClient(effects);
+        }
+        if (attempt.isCommitted()) {
+            return Replica.Answer.COMMITTED;
+        }
+        numbers.proposeAs(transaction.knownId(), effects.id());
+        return attempts.commit(attempt.key(), effects);
     }
 
     @Override
@@ -296,7 +313,7 @@ public final class StoreDatabase implements Database {
     public @Nullable TransactionStatus status(long id) {
         var own = numbers.status(id);
         replica.open(Recency.STRICT).close();
-        var decided = replica.status(new TxnId(0, id));
+        var decided = replica.status(numbers.idInLog(id));
         return decided == null ? own : decided;
     }
 
@@ -337,7 +354,8 @@ public final class StoreDatabase implements Database {
 
     @Override
     public byte[] countElsewhere(byte[] question) {
-        return replica.countElsewhere(question);
+        // A leader of an older build passes on the 08007 of its own commit.
+        return InnerCommits.run(() -> replica.countElsewhere(question));
     }
 
     @Override

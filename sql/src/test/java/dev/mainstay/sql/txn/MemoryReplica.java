@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ public final class MemoryReplica implements Replica {
     /// Of the nodes that share the store.
     private final AtomicLong terms;
 
+    private final AtomicBoolean losesNextAnswer = new AtomicBoolean();
     private final AtomicLong proofs = new AtomicLong();
 
     private final List<MemoryReplica> nodes;
@@ -228,6 +230,18 @@ public final class MemoryReplica implements Replica {
         majority = new CountDownLatch(1);
     }
 
+    /// The next commit is carried out, but whoever proposed it does not learn that.
+    public void loseNextAnswer() {
+        losesNextAnswer.set(true);
+    }
+
+    /// Forgets the outcomes of the commands before this revision, as after their retention.
+    public void forgetOutcomesBefore(long revision) {
+        apply(
+                new Command.RaiseOutcomeFloor(
+                        new TxnId(0, newId()), store.position().revision(), revision));
+    }
+
     /// The others answer again.
     ///
     /// @param isLate whether they have had another leader meanwhile, who knew nothing of what waits
@@ -277,7 +291,11 @@ public final class MemoryReplica implements Replica {
     }
 
     @Override
-    public Answer commit(Effects effects) {
+    public Answer commitForClient(Effects effects) {
+        if (losesNextAnswer.getAndSet(false)) {
+            commitNow(effects);
+            throw new SqlException(SqlState.TRANSACTION_RESOLUTION_UNKNOWN, "no answer");
+        }
         synchronized (held) {
             if (majority.getCount() > 0 && effects.timeoutMillis() != 0) {
                 held.add(new Held(effects, _ -> {}));

@@ -1,0 +1,129 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.StoreDatabase;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a client learns of a commit whose answer got lost, and for how long an idempotency key
+/// holds.
+class OutcomesTest {
+
+    private static final String BEGIN_PAYMENT =
+            "begin; set local ha.idempotency_key = 'k'; insert into payment values (1)";
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final StoreDatabase database = replica.newDatabase();
+    private final Sessions sessions =
+            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 2);
+    private final TextClient client = new TextClient();
+    private final Session session = open();
+    private final Session other = open();
+
+    private Session open() {
+        return sessions.open(new Login("postgres", true, "postgres"), client);
+    }
+
+    @BeforeEach
+    void createTables() {
+        ask("create table payment (a int primary key); create table noise (id serial)");
+    }
+
+    @AfterEach
+    void close() {
+        session.close();
+        other.close();
+        sessions.close();
+    }
+
+    private String ask(String text) {
+        return client.ask(session, text).lines().findFirst().orElseThrow();
+    }
+
+    /// Answers a revision after everything until now.
+    private long passTime() {
+        client.ask(other, "insert into noise default values");
+        try (var view = replica.open()) {
+            return view.position().revision();
+        }
+    }
+
+    private String pay() {
+        ask(BEGIN_PAYMENT.replace("values (1)", "select count(*) from payment"));
+        ask("commit");
+        return ask("select count(*) from payment");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "insert into noise default values",
+                "insert into noise values (1)",
+                "select setval('noise_id_seq', 5)",
+                "select pg_create_physical_replication_slot('s')",
+                "do 'begin for i in 1..20 loop execute ''create table t'' || i || ''()''; end loop;"
+                        + " end'",
+                "truncate payment; insert into payment select generate_series(1, 200000)"
+            })
+    void anInnerCommitWithoutAnAnswer_isNoUnknownOutcomeOfTheClient(String statement) {
+        ask("begin");
+        replica.loseNextAnswer();
+
+        assertThat(client.ask(session, statement)).contains("! 57P03 ");
+    }
+
+    @Test
+    void theStatusOfATransactionWithAKey_isKnownByItsNumber() {
+        ask(BEGIN_PAYMENT);
+        var number = ask("select pg_current_xact_id()");
+        replica.loseNextAnswer();
+
+        assertThat(ask("commit")).startsWith("! 08007 ");
+        assertThat(ask("select pg_xact_status('" + number + "')")).isEqualTo("committed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 50})
+    void aKeyHolds_afterItsAbortedTriesAreForgotten(int aborted) {
+        for (int i = 0; i < aborted; i++) {
+            assertThat(ask("select ha.outcome('k')")).isEqualTo("aborted");
+        }
+        long beforeCommit = passTime();
+        assertThat(pay()).isEqualTo("1");
+
+        replica.forgetOutcomesBefore(beforeCommit);
+        database.tidy();
+
+        assertThat(ask("select ha.outcome('k')")).isEqualTo("committed");
+        assertThat(pay()).isEqualTo("1");
+
+        replica.forgetOutcomesBefore(passTime());
+        database.tidy();
+
+        try (var view = replica.open();
+                var counters = view.records(new byte[] {'c', 'I'}, new byte[] {'c', 'J'}, false)) {
+            assertThat(counters.next()).as("a counter outlives its outcome").isFalse();
+        }
+        assertThat(pay()).isEqualTo("2");
+    }
+
+    @Test
+    void abortedIsFinal_forAnOpenSecondTry_whoseFirstIsForgotten() {
+        ask("select ha.outcome('k')");
+        long afterFirst = passTime();
+        ask(BEGIN_PAYMENT);
+        replica.forgetOutcomesBefore(afterFirst);
+
+        assertThat(client.ask(other, "select ha.outcome('k')")).startsWith("aborted");
+        assertThat(ask("commit")).startsWith("! 40001 ");
+    }
+}
