@@ -104,6 +104,7 @@ final class ScheduleComparison {
                 note(session, outcome.toString());
             }
         });
+        history.noteCommits(actual);
         var verdict = differing.isEmpty() ? Accepted.EQUAL : judge(differing, expected, actual);
         actual.forEach(history::answered);
         return verdict;
@@ -165,7 +166,7 @@ final class ScheduleComparison {
         for (char session : differing) {
             var one = outcomeOf(session, expected);
             var other = outcomeOf(session, actual);
-            if (history.isSerializableBesideOthers(session) && other.isError("40001")) {
+            if (history.mayFailSerialization(session) && other.isError("40001")) {
                 return Optional.of(Accepted.STRICTER_SERIALIZABLE);
             }
             // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.

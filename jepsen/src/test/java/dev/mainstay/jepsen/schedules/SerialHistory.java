@@ -22,7 +22,8 @@ final class SerialHistory {
 
     private final Map<Character, String> latestStatements = new HashMap<>();
     private final Map<Character, List<Answered>> open = new HashMap<>();
-    private final Set<Character> besideOthers = new HashSet<>();
+    private final Set<Character> inAnyTransaction = new HashSet<>();
+    private final Set<Character> overlappingCommit = new HashSet<>();
     private final List<List<Answered>> committed = new ArrayList<>();
 
     /// Whether the schedule must have a serial order: only if all of it is SERIALIZABLE.
@@ -46,14 +47,30 @@ final class SerialHistory {
 
     void started(ScheduleStep step) {
         latestStatements.put(step.session(), step.text());
+        if (step.text().startsWith("begin")) {
+            inAnyTransaction.add(step.session());
+        } else if (step.endsTransaction()) {
+            inAnyTransaction.remove(step.session());
+        }
         if (step.beginsSerializable()
                 && open.putIfAbsent(step.session(), new ArrayList<>()) == null) {
-            besideOthers.remove(step.session());
+            overlappingCommit.remove(step.session());
         }
     }
 
+    /// Notes which transactions overlap with a commit, by the outcomes of one step.
+    void noteCommits(Map<Character, StepOutcome> outcomes) {
+        outcomes.forEach((session, outcome) -> {
+            var hasFailed = outcome.isError() || outcome.status().equals("ROLLBACK");
+            if (!inAnyTransaction.contains(session) && !hasFailed && !outcome.isWaiting()) {
+                open.keySet().stream()
+                        .filter(other -> !other.equals(session))
+                        .forEach(overlappingCommit::add);
+            }
+        });
+    }
+
     void answered(char session, StepOutcome outcome) {
-        open.keySet().stream().filter(other -> other != session).forEach(besideOthers::add);
         var transaction = open.get(session);
         if (transaction == null || outcome.isWaiting()) {
             return;
@@ -68,9 +85,9 @@ final class SerialHistory {
         }
     }
 
-    /// Whether the session is in a SERIALIZABLE transaction during which another session has run.
-    boolean isSerializableBesideOthers(char session) {
-        return open.containsKey(session) && besideOthers.contains(session);
+    /// Whether the session is in a SERIALIZABLE transaction during which another has committed.
+    boolean mayFailSerialization(char session) {
+        return open.containsKey(session) && overlappingCommit.contains(session);
     }
 
     /// @param contents what the transactions have left on Mainstay
