@@ -169,6 +169,11 @@ final class ScheduleComparison {
             if (history.mayFailSerialization(session) && other.isError("40001")) {
                 return Optional.of(Accepted.STRICTER_SERIALIZABLE);
             }
+            if (other.isError("40001")
+                    && other.message().contains("was freed")
+                    && history.overlapsCommit(session)) {
+                return Optional.of(Accepted.STRICTER_REUSE_OF_KEY);
+            }
             // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.
             if (one.isError("40001") && one.message().contains("read/write dependencies")) {
                 return Optional.of(Accepted.LATER_SERIALIZATION_FAILURE);

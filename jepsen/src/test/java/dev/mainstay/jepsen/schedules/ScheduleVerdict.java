@@ -13,6 +13,8 @@ sealed interface ScheduleVerdict {
         ORDER_OF_LOCKS,
         /// PostgreSQL gave XX000, as it does for some concurrent DDL.
         POSTGRES_FAILED,
+        /// Mainstay refused a unique key that was freed after the transaction's snapshot.
+        STRICTER_REUSE_OF_KEY,
         /// Mainstay failed a SERIALIZABLE transaction with 40001 where PostgreSQL did not.
         STRICTER_SERIALIZABLE,
         /// PostgreSQL failed a SERIALIZABLE transaction at a step that Mainstay let pass.

@@ -48,13 +48,14 @@ final class SerialHistory {
     void started(ScheduleStep step) {
         latestStatements.put(step.session(), step.text());
         if (step.text().startsWith("begin")) {
-            inAnyTransaction.add(step.session());
+            if (inAnyTransaction.add(step.session())) {
+                overlappingCommit.remove(step.session());
+            }
         } else if (step.endsTransaction()) {
             inAnyTransaction.remove(step.session());
         }
-        if (step.beginsSerializable()
-                && open.putIfAbsent(step.session(), new ArrayList<>()) == null) {
-            overlappingCommit.remove(step.session());
+        if (step.beginsSerializable()) {
+            open.putIfAbsent(step.session(), new ArrayList<>());
         }
     }
 
@@ -63,9 +64,7 @@ final class SerialHistory {
         outcomes.forEach((session, outcome) -> {
             var hasFailed = outcome.isError() || outcome.status().equals("ROLLBACK");
             if (!inAnyTransaction.contains(session) && !hasFailed && !outcome.isWaiting()) {
-                open.keySet().stream()
-                        .filter(other -> !other.equals(session))
-                        .forEach(overlappingCommit::add);
+                overlappingCommit.addAll(inAnyTransaction);
             }
         });
     }
@@ -83,6 +82,11 @@ final class SerialHistory {
                 committed.add(transaction);
             }
         }
+    }
+
+    /// Whether another session has committed during the session's latest transaction.
+    boolean overlapsCommit(char session) {
+        return overlappingCommit.contains(session);
     }
 
     /// Whether the session is in a SERIALIZABLE transaction during which another has committed.
