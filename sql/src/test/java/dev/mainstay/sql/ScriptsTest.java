@@ -22,6 +22,7 @@ class ScriptsTest {
                 "completion",
                 "cursors",
                 "functions",
+                "generated",
                 "instead",
                 "interference",
                 "keys",

@@ -8,24 +8,28 @@ import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.query.Conditions;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.query.Expr.BoolKind;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.OnConflict;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// ON CONFLICT: which unique indexes are meant, and what to do with the row that is there.
 final class Conflicts {
+
+    private record Candidates(List<Integer> indexes, Query.@Nullable Inference inference) {}
 
     private Conflicts() {}
 
     static OnConflict analyze(Scope scope, TargetTables.Written table, OnConflictClause conflict) {
         var infer = conflict.infer();
         if (!conflict.isUpdate()) {
-            return new OnConflict(false, arbiters(scope, table, infer), List.of(), null, 0);
+            var arbiters = arbiters(scope, table, infer);
+            return new OnConflict(
+                    false, arbiters.indexes(), arbiters.inference(), List.of(), null, 0);
         }
         if (infer == null) {
             throw new SqlException(
@@ -54,7 +58,8 @@ final class Conflicts {
         scope.namespace.removeLast();
         return new OnConflict(
                 true,
-                arbiters,
+                arbiters.indexes(),
+                arbiters.inference(),
                 Defaults.assignments(scope.analysis, table.relation(), targets),
                 where,
                 excluded.entry());
@@ -80,10 +85,10 @@ final class Conflicts {
         }
     }
 
-    private static List<Integer> arbiters(
+    private static Candidates arbiters(
             Scope scope, TargetTables.Written table, @Nullable InferClause infer) {
         if (infer == null) {
-            return List.of();
+            return new Candidates(List.of(), null);
         }
         var relation = table.relation();
         var name = infer.conname();
@@ -91,7 +96,7 @@ final class Conflicts {
             for (var constraint : relation.constraints()) {
                 if (constraint.name().equals(name) && "pux".indexOf(constraint.kind()) >= 0) {
                     scope.query.arbiterColumns.addAll(constraint.columns());
-                    return List.of(constraint.index());
+                    return new Candidates(List.of(constraint.index()), null);
                 }
             }
             throw new SqlException(
@@ -117,18 +122,14 @@ final class Conflicts {
         for (var index : relation.indexes()) {
             if (index.isUnique()
                     && index.isReady()
-                    && fits(scope, relation, index, columns, expressions)
-                    && isImplied(scope, relation, index, where)) {
+                    && plainColumns(scope, relation, index).equals(Set.copyOf(columns))) {
                 found.add(index.oid());
             }
         }
         if (found.isEmpty()) {
-            throw new SqlException(
-                    SqlState.INVALID_COLUMN_REFERENCE,
-                    "there is no unique or exclusion constraint matching the ON CONFLICT"
-                            + " specification");
+            throw Query.Inference.noArbiter();
         }
-        return found;
+        return new Candidates(found, new Query.Inference(expressions, where));
     }
 
     private static void element(
@@ -171,57 +172,20 @@ final class Conflicts {
                 .at(location);
     }
 
-    /// Whether the index is over just these columns and expressions, in any order.
-    private static boolean fits(
-            Scope scope,
-            Relation relation,
-            Relation.Index index,
-            List<Integer> columns,
-            List<Expr> expressions) {
-        var indexed = new ArrayList<Integer>();
-        var computed = new ArrayList<Expr>();
+    /// Returns the columns that are keys of the index, also those that were written in parentheses.
+    private static Set<Integer> plainColumns(Scope scope, Relation relation, Relation.Index index) {
+        var columns = new HashSet<Integer>();
         for (var part : index.parts()) {
             var text = part.expression();
             if (text == null) {
-                indexed.add(part.column());
-            } else {
-                computed.add(
-                        StoredText.expression(
-                                scope.analysis, relation, text, ExpressionKind.INDEX, 0, -1));
+                columns.add(part.column());
+            } else if (StoredText.expression(
+                                    scope.analysis, relation, text, ExpressionKind.INDEX, 0, -1)
+                            instanceof Expr.Var column
+                    && column.attribute() > 0) {
+                columns.add(column.attribute());
             }
         }
-        return indexed.containsAll(columns)
-                && columns.containsAll(indexed)
-                && computed.containsAll(expressions)
-                && expressions.containsAll(computed);
-    }
-
-    /// Whether each condition of a partial index's predicate is also said in the clause.
-    private static boolean isImplied(
-            Scope scope, Relation relation, Relation.Index index, @Nullable Expr where) {
-        var text = index.predicate();
-        if (text == null) {
-            return true;
-        }
-        if (where == null) {
-            return false;
-        }
-        var predicate =
-                StoredText.expression(
-                        scope.analysis, relation, text, ExpressionKind.INDEX_PREDICATE, 0, -1);
-        var given = conditions(Unplaced.of(where));
-        return conditions(predicate).stream()
-                .allMatch(
-                        wanted -> given.stream().anyMatch(one -> Conditions.areAlike(wanted, one)));
-    }
-
-    private static List<Expr> conditions(Expr expression) {
-        if (expression instanceof Expr.Bool(BoolKind kind, var arguments, _)
-                && kind == BoolKind.AND) {
-            var all = new ArrayList<Expr>();
-            arguments.forEach(argument -> all.addAll(conditions(argument)));
-            return all;
-        }
-        return List.of(expression);
+        return columns;
     }
 }

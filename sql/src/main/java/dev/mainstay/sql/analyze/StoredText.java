@@ -54,7 +54,7 @@ final class StoredText {
 
     static Expr domainCheck(Analysis analysis, String text, int type, int typmod) {
         var scope = new Scope(analysis.ofStoredText(), null);
-        scope.domainValue = new Expr.CaseValue(type, typmod);
+        scope.domainValue = new Expr.CaseValue(type, typmod, true);
         return Expressions.analyze(scope, Parser.parseExpression(text), ExpressionKind.CHECK);
     }
 

@@ -8,10 +8,25 @@ import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.txn.Feature;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The stored form of a [Relation]: its fields and those of its parts, in the order written here
 /// for ever.
 final class RelationForm {
+
+    /// The operator classes whose keys came with [Feature#MORE_KEY_TYPES].
+    private static final Set<Integer> NEWER_OPERATOR_CLASSES =
+            Seed.of("pg_opclass").rows().stream()
+                    .filter(row ->
+                            row.text("opcname")
+                                    .matches(
+                                            "(jsonb|(multi)?range|inet|cidr"
+                                                    + "|macaddr8?|(var)?bit|tid)_ops"))
+                    .map(row -> row.oid("oid"))
+                    .collect(Collectors.toUnmodifiableSet());
 
     private RelationForm() {}
 
@@ -181,7 +196,8 @@ final class RelationForm {
     }
 
     private static void part(FieldSink to, Part part) {
-        to.number(part.column())
+        to.uses(Feature.MORE_KEY_TYPES, NEWER_OPERATOR_CLASSES.contains(part.operatorClass()))
+                .number(part.column())
                 .optional(part.expression())
                 .number(part.type())
                 .flag(part.isDescending())

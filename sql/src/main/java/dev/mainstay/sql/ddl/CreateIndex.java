@@ -126,10 +126,16 @@ final class CreateIndex {
         } else if (expression != null) {
             var key = new StoredTexts(ddl).key(expression, table.build());
             checkImmutable(key, "index expression");
-            text = key.text();
             type = key.expression().type();
-            collation = Storage.of(type, ddl.view()).collation();
-            references.addAll(key.references(index, table.oid));
+            if (key.expression() instanceof Expr.Var plain && plain.attribute() > 0) {
+                // A column in parentheses is a column, and no expression.
+                column = plain.attribute();
+                collation = table.build().column(column).collation();
+            } else {
+                text = key.text();
+                collation = Storage.of(type, ddl.view()).collation();
+                references.addAll(key.references(index, table.oid));
+            }
         } else {
             throw new IllegalStateException("an index column without name and expression");
         }

@@ -166,7 +166,7 @@ final class Domains {
     /// With [Expr.CaseValue] in the place of that column.
     private static Expr named(Expr expression) {
         return expression instanceof Expr.Var column
-                ? new Expr.CaseValue(column.type(), column.typmod())
+                ? new Expr.CaseValue(column.type(), column.typmod(), true)
                 : ExprTree.map(expression, Domains::named);
     }
 

@@ -88,7 +88,7 @@ final class GroupText {
     /// The columns of CUBE that these sets come from, or null.
     private static @Nullable List<List<Integer>> cube(List<List<Integer>> sets) {
         var all = sets.getFirst();
-        if (all.size() > 12 || sets.size() != 1 << all.size()) {
+        if (all.isEmpty() || all.size() > 12 || sets.size() != 1 << all.size()) {
             return null;
         }
         for (int i = 0; i < sets.size(); i++) {

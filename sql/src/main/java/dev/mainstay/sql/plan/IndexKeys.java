@@ -42,15 +42,15 @@ record IndexKeys(
     /// SQL of the descriptor, prepared as the query's own expressions are.
     private static Expr read(BaseTable table, Relation relation, String text, int type) {
         var context = table.level.planning.context;
-        return prepared(table, context, context.read(relation, text, type, -1));
+        return prepared(table.entry, context, context.read(relation, text, type, -1));
     }
 
-    private static Expr prepared(BaseTable table, PlanContext context, Expr expression) {
+    /// Simplifies an expression over one table, which gets the range table entry `entry`.
+    static Expr prepared(int entry, PlanContext context, Expr expression) {
         if (expression instanceof Expr.Var column) {
-            return new Expr.Var(
-                    table.entry, column.attribute(), column.type(), column.typmod(), 0, 0);
+            return new Expr.Var(entry, column.attribute(), column.type(), column.typmod(), 0, 0);
         }
-        var inner = ExprTree.map(expression, child -> prepared(table, context, child));
+        var inner = ExprTree.map(expression, child -> prepared(entry, context, child));
         return Simplifier.simplify(context, Unlocated.at(0, inner));
     }
 

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
@@ -122,12 +120,6 @@ final class JoinPaths {
         if (kind == Query.JoinKind.LEFT) {
             hash(task.as(Query.JoinKind.RIGHT), right, left);
         }
-        if (kind == Query.JoinKind.FULL && result.paths.isEmpty()) {
-            throw new SqlException(
-                    SqlState.FEATURE_NOT_SUPPORTED,
-                    "FULL JOIN is only supported with merge-joinable or hash-joinable join"
-                            + " conditions");
-        }
     }
 
     /// The right side of a semi-join, each value once, joined in either direction.
@@ -235,8 +227,7 @@ final class JoinPaths {
         boolean isFull = task.kind() == Query.JoinKind.FULL;
         if (!isSensible(task, left, right, needs)
                 || Bits.meet(right.needs(), graph.hidden(left.tables()))
-                || (isFull
-                        && (!areConstant(task.on()) || Bits.meet(right.needs(), left.tables())))) {
+                || (isFull && (task.keys() > 0 || Bits.meet(right.needs(), left.tables())))) {
             return;
         }
         var on = right.applied().isEmpty() ? task.on() : open(task.on(), left, right);
@@ -290,10 +281,6 @@ final class JoinPaths {
 
     private double penalty(String setting) {
         return context.isEnabled(setting) ? 0 : Costs.DISABLED;
-    }
-
-    private static boolean areConstant(List<Clause> clauses) {
-        return clauses.stream().allMatch(clause -> clause.seen == 0);
     }
 
     /// Whether it gives one row at most.

@@ -218,7 +218,7 @@ final class Modifications {
         }
         var where = preparer.optional(conflict.where());
         return new Plan.Conflict(
-                conflict.indexes(),
+                new Arbiters(level.planning.context, table).of(conflict),
                 conflict.isUpdate(),
                 updated.stream().mapToInt(Integer::intValue).toArray(),
                 values,

@@ -101,11 +101,20 @@ final class Preparer implements UnaryOperator<Expr> {
         if (!(operand instanceof Expr.Const)) {
             return condition;
         }
-        return condition instanceof Expr.CaseValue
-                ? operand
-                : condition instanceof Expr.Case
-                        ? condition
-                        : ExprTree.map(condition, child -> withOperand(operand, child));
+        return switch (condition) {
+            case Expr.CaseValue _ -> operand;
+            // In these two a CaseValue stands for their own operand, or for an element.
+            case Expr.Case _ -> condition;
+            case Expr.CoerceArray e ->
+                    new Expr.CoerceArray(
+                            withOperand(operand, e.argument()),
+                            e.element(),
+                            e.type(),
+                            e.typmod(),
+                            e.form(),
+                            e.location());
+            default -> ExprTree.map(condition, child -> withOperand(operand, child));
+        };
     }
 
     /// What stands behind a condition that decides is not looked at.

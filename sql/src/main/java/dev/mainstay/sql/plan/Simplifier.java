@@ -16,6 +16,9 @@ final class Simplifier {
 
     private static final Expr.Const UNKNOWN = new Expr.Const(Oids.BOOL, -1, null, 0);
 
+    private static final int BOOL_UNEQUAL = 85;
+    private static final int BOOL_EQUAL = 91;
+
     private Simplifier() {}
 
     static Expr simplify(PlanContext context, Expr expression) {
@@ -23,6 +26,10 @@ final class Simplifier {
             case Expr.Bool e -> bool(e);
             case Expr.FunctionCall e ->
                     e.returnsSet() ? e : call(context, e, e.function(), e.arguments());
+            case Expr.OperatorCall e
+                    when e.kind() == 'n'
+                            && (e.operator() == BOOL_EQUAL || e.operator() == BOOL_UNEQUAL) ->
+                    booleanEquality(context, e);
             case Expr.OperatorCall e ->
                     e.kind() == 'n'
                             ? call(context, e, e.function(), e.arguments())
@@ -56,6 +63,19 @@ final class Simplifier {
 
     private static Expr.Const truth(boolean value) {
         return value ? TRUE : FALSE;
+    }
+
+    /// `x = true` is `x`, and `x = false` is `NOT x`, so that either spelling finds a partial
+    /// index.
+    private static Expr booleanEquality(PlanContext context, Expr.OperatorCall call) {
+        for (int side = 0; side < 2; side++) {
+            if (call.arguments().get(side) instanceof Expr.Const known
+                    && known.value() instanceof Boolean value) {
+                var other = call.arguments().get(1 - side);
+                return value == (call.operator() == BOOL_EQUAL) ? other : negated(other);
+            }
+        }
+        return call(context, call, call.function(), call.arguments());
     }
 
     /// A strict function of NULL is NULL, whatever the other arguments are.

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
@@ -158,12 +157,12 @@ final class TreeBuilder {
         if (query.from.isEmpty() && (query.where != null || outerJoins > 0)) {
             return false;
         }
-        // A computed column that is not grouped becomes null, though its parts may be grouped.
-        boolean hasSets = !level.scope.query.groupingSets.isEmpty();
+        // A grouping set makes one column null and keeps another, even if both stand for the same
+        // expression. So the columns must stay apart.
+        if (!level.scope.query.groupingSets.isEmpty()) {
+            return false;
+        }
         for (var target : query.targets) {
-            if (hasSets && !(target.expression() instanceof Expr.Var)) {
-                return false;
-            }
             boolean[] isVolatile = {false};
             QueryWalk.expression(
                     target.expression(),

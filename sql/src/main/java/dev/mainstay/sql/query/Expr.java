@@ -220,7 +220,14 @@ public sealed interface Expr {
     record When(Expr condition, Expr result) {}
 
     /// The operand of the CASE around it.
-    record CaseValue(int type, int typmod) implements Expr {}
+    ///
+    /// @param isDomainValue whether it is the VALUE of a domain's check, which a CASE does not hide
+    record CaseValue(int type, int typmod, boolean isDomainValue) implements Expr {
+
+        public CaseValue(int type, int typmod) {
+            this(type, typmod, false);
+        }
+    }
 
     record Coalesce(int type, List<Expr> arguments, int location) implements Expr {
         @Override

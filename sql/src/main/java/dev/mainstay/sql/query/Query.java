@@ -1,5 +1,7 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -212,11 +214,26 @@ public final class Query {
     public record MergeAction(
             boolean isMatched, Command command, @Nullable Expr condition, List<Target> targets) {}
 
-    /// ON CONFLICT. `index` is the arbiter's oid, or 0 for any. Assignments see the existing row as
-    /// the result entry and the proposed one as `excludedEntry`.
+    /// What ON CONFLICT says of its arbiters besides their plain columns. All columns in it are
+    /// those of the target table.
+    public record Inference(List<Expr> expressions, @Nullable Expr where) {
+
+        public static SqlException noArbiter() {
+            return new SqlException(
+                    SqlState.INVALID_COLUMN_REFERENCE,
+                    "there is no unique or exclusion constraint matching the ON CONFLICT"
+                            + " specification");
+        }
+    }
+
+    /// ON CONFLICT. Assignments see the existing row as the result entry and the proposed one as
+    /// `excludedEntry`.
+    ///
+    /// @param indexes the oids of the arbiters, or none for any; `inference` narrows them down
     public record OnConflict(
             boolean isUpdate,
             List<Integer> indexes,
+            @Nullable Inference inference,
             List<Target> assignments,
             @Nullable Expr where,
             int excludedEntry) {}

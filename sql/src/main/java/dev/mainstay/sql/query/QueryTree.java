@@ -104,6 +104,7 @@ public final class QueryTree {
                     new Query.OnConflict(
                             conflict.isUpdate(),
                             conflict.indexes(),
+                            conflict.inference(),
                             conflict.assignments().stream()
                                     .map(target -> target.with(by.apply(target.expression())))
                                     .toList(),

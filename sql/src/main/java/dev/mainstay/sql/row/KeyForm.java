@@ -3,13 +3,18 @@ package dev.mainstay.sql.row;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.RangeCodec;
 import dev.mainstay.sql.type.TimeTz;
+import dev.mainstay.sql.type.Types;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +46,21 @@ public interface KeyForm {
         if (type.kind() == 'c' || type.oid() == Oids.RECORD) {
             return KeyForm::record;
         }
-        return switch (type.oid()) {
+        if (type.codec() instanceof RangeCodec range) {
+            return new RangeKeys(of(range.element()));
+        }
+        if (type.codec() instanceof MultirangeCodec multirange) {
+            return of(multirange.range());
+        }
+        if (type.kind() == 'd') {
+            var base = Types.of(type.base());
+            return base == null ? null : find(base);
+        }
+        return scalar(type.oid());
+    }
+
+    private static @Nullable KeyForm scalar(int type) {
+        return switch (type) {
             case Oids.BOOL -> (sink, value) -> sink.int1((Boolean) value ? 1 : 0);
             case Oids.INT2 ->
                     (sink, value) -> {
@@ -52,7 +71,11 @@ public interface KeyForm {
                     (sink, value) -> sink.int4((Integer) value ^ Integer.MIN_VALUE);
             case Oids.INT8, Oids.TIME, Oids.TIMESTAMP, Oids.TIMESTAMPTZ, Oids.MONEY ->
                     (sink, value) -> sink.int8((Long) value ^ Long.MIN_VALUE);
-            case Oids.XID8, Oids.PG_LSN -> (sink, value) -> sink.int8((Long) value);
+            case Oids.XID8, Oids.PG_LSN, Oids.TID, Oids.MACADDR, Oids.MACADDR8 ->
+                    (sink, value) -> sink.int8((Long) value);
+            case Oids.JSONB -> (sink, value) -> JsonbKeys.write(sink, (Json) value);
+            case Oids.INET, Oids.CIDR -> (sink, value) -> inet(sink, (Inet) value);
+            case Oids.BIT, Oids.VARBIT -> (sink, value) -> text(sink, value.toString());
             case Oids.FLOAT4 -> (sink, value) -> sink.int4(ordered((Float) value));
             case Oids.FLOAT8 -> (sink, value) -> sink.int8(ordered((Double) value));
             case Oids.NUMERIC -> (sink, value) -> NumericKeys.write(sink, (Numeric) value);
@@ -89,6 +112,24 @@ public interface KeyForm {
 
     private static void text(KeySink sink, Object value) {
         sink.escaped(((String) value).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// The family, then the bits of the network one by one, so that a network comes before its
+    /// subnets, then the whole address.
+    private static void inet(KeySink sink, Inet inet) {
+        var address = inet.address();
+        sink.int1(address.length);
+        for (int bit = 0; bit < inet.bits(); bit += 4) {
+            int digits = 0;
+            for (int i = bit; i < bit + 4; i++) {
+                // Two bits for each: 0 behind the network's end, else 1 or 2.
+                digits =
+                        digits << 2
+                                | (i < inet.bits() ? 1 + (address[i / 8] >> (7 - i % 8) & 1) : 0);
+            }
+            sink.int1(digits);
+        }
+        sink.int1(0).raw(address);
     }
 
     /// Months count 30 days and days 24 hours, as the type's comparison has it. Two longs, since

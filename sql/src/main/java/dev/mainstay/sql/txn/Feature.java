@@ -9,6 +9,8 @@ public enum Feature {
 
     /// The value `route` of `ha.on_demote`, where it is stored for a role, database or function.
     ROUTE_ON_DEMOTE(3, "ha.on_demote = route"),
+    /// Index keys of jsonb, ranges, network addresses and bit strings.
+    MORE_KEY_TYPES(3, "an index on this type"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

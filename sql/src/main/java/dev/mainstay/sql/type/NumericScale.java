@@ -70,8 +70,11 @@ public final class NumericScale {
         }
         int shift = weight(number) * GROUP + number.scale();
         if (number.isSmall() && Math.abs(shift) < Tens.COUNT) {
-            long digits = Math.abs(number.smallValue());
-            return (int) (shift < 0 ? digits * Tens.POWERS[-shift] : digits / Tens.POWERS[shift]);
+            // The smallest long has no absolute value, so the sign goes last.
+            long digits = number.smallValue();
+            return (int)
+                    Math.abs(
+                            shift < 0 ? digits * Tens.POWERS[-shift] : digits / Tens.POWERS[shift]);
         }
         return firstGroup(number.toBigDecimal(), weight(number));
     }

@@ -22,6 +22,9 @@ final class Compiler {
     /// What [Expr.CaseValue] means here.
     private @Nullable Cell caseValue;
 
+    /// What VALUE means in the check of a domain.
+    private @Nullable Cell domainValue;
+
     /// The present row of the subquery that is compared here, as an `Object[]`.
     private @Nullable Cell subqueryRow;
 
@@ -49,7 +52,7 @@ final class Compiler {
             case Expr.Const constant -> new Constant(constant.value());
             case Expr.Slot slot -> slot(slot);
             case Expr.Param parameter -> parameter(parameter);
-            case Expr.CaseValue _ -> around(caseValue, expression);
+            case Expr.CaseValue e -> around(e.isDomainValue() ? domainValue : caseValue, e);
             case Expr.FunctionCall call -> Calls.function(call, this);
             case Expr.OperatorCall call -> Calls.operator(call, this);
             case Expr.ScalarArrayCall call -> ArrayComparison.compile(call, this);
@@ -97,6 +100,17 @@ final class Compiler {
             return compile(expression);
         } finally {
             caseValue = outer;
+        }
+    }
+
+    /// Compiles the check of a domain, whose VALUE is in `cell`.
+    Evaluator compileCheck(Cell cell, Expr condition) {
+        var outer = domainValue;
+        domainValue = cell;
+        try {
+            return compile(condition);
+        } finally {
+            domainValue = outer;
         }
     }
 

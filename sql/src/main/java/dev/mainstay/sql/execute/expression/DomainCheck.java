@@ -44,7 +44,7 @@ final class DomainCheck implements Evaluator {
         add(compiler.type(type.base()), compiler);
         isNotNull |= type.isNotNull();
         for (var check : execution.env().service(Domains.class).checks(type.oid())) {
-            checks.add(new Check(check.name(), compiler.compileWith(value, check.condition())));
+            checks.add(new Check(check.name(), compiler.compileCheck(value, check.condition())));
         }
     }
 

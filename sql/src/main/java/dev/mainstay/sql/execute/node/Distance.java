@@ -9,7 +9,9 @@ import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.TimeTz;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,12 @@ interface Distance {
 
     /// @param isSubtracted whether the base is moved towards smaller values
     static Distance of(int type, int offsetType, boolean isSubtracted, Execution execution) {
+        if (execution.type(type).kind() == 'd') {
+            return of(execution.type(type).base(), offsetType, isSubtracted, execution);
+        }
         return switch (type) {
+            case Oids.NUMERIC -> decimal(isSubtracted);
+            case Oids.TIMETZ -> timeWithZone(isSubtracted, execution.type(type).codec());
             case Oids.INT2, Oids.INT4, Oids.INT8 -> whole(isSubtracted);
             case Oids.FLOAT4, Oids.FLOAT8 -> floating(isSubtracted);
             case Oids.TIME -> time(isSubtracted);
@@ -61,6 +68,32 @@ interface Distance {
         };
     }
 
+    private static Distance decimal(boolean isSubtracted) {
+        return (value, base, offset) -> {
+            var by = (Numeric) offset;
+            check(by.isNaN() || by.signum() < 0);
+            var from = (Numeric) base;
+            var x = (Numeric) value;
+            if (x.isNaN() || from.isNaN()) {
+                return Boolean.compare(x.isNaN(), from.isNaN());
+            }
+            var end = from.add(isSubtracted ? by.negate() : by);
+            return end.isNaN() ? 0 : x.compareTo(end);
+        };
+    }
+
+    /// The end does not wrap around midnight, as the type's operators would.
+    private static Distance timeWithZone(boolean isSubtracted, Codec order) {
+        return (value, base, offset) -> {
+            long by = ((Interval) offset).micros();
+            check(by < 0);
+            var from = (TimeTz) base;
+            return order.compare(
+                    value,
+                    new TimeTz(from.micros() + (isSubtracted ? -by : by), from.secondsWest()));
+        };
+    }
+
     private static Distance time(boolean isSubtracted) {
         return (value, base, offset) -> {
             long by = ((Interval) offset).micros();
@@ -91,10 +124,7 @@ interface Distance {
                         execution);
         var order = execution.type(operator.result()).codec();
         var offsets = execution.type(offsetType).codec();
-        var zero =
-                offsetType == Oids.INTERVAL
-                        ? new Interval(0, 0, 0)
-                        : offsets.parse("0", -1, execution.formats());
+        var zero = new Interval(0, 0, 0);
         boolean isDate = type == Oids.DATE;
         return (value, base, offset) -> {
             check(offsets.compare(offset, zero) < 0);

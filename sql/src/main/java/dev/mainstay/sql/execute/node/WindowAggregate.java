@@ -65,7 +65,7 @@ final class WindowAggregate implements WindowFunction {
     @Override
     public @Nullable Object value(long row) {
         if (frame.exclusion() != 'n') {
-            return alone();
+            return alone(row);
         }
         if (row == 0) {
             state = null;
@@ -102,8 +102,8 @@ final class WindowAggregate implements WindowFunction {
     }
 
     /// With EXCLUDE, each frame by itself.
-    private @Nullable Object alone() {
-        var fresh = step.begin(partition.row(frame.start()), limit);
+    private @Nullable Object alone(long row) {
+        var fresh = step.begin(partition.row(row), limit);
         for (long at = frame.start(); at < frame.end(); at++) {
             if (!frame.isExcluded(at)) {
                 step.add(fresh, partition.row(at));

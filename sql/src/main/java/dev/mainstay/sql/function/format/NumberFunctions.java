@@ -81,13 +81,17 @@ final class NumberFunctions {
             int after = Math.clamp(significant - (long) name.length(), 0, template.after);
             return special(template, name, value < 0, after);
         }
+        // A float keeps its sign when it is rounded to zero.
+        boolean isNegative = Math.copySign(1, value) < 0;
         if (template.isExponential) {
-            return exponential(new BigDecimal(value), template.after, RoundingMode.HALF_EVEN);
+            var text = exponential(new BigDecimal(value), template.after, RoundingMode.HALF_EVEN);
+            return isNegative ? "-" + text.substring(1) : text;
         }
         var shifted = new BigDecimal(value * Math.pow(10, template.shift));
         int before = shifted.abs().setScale(0, RoundingMode.HALF_EVEN).toPlainString().length();
         int after = Math.clamp(significant - (long) before, 0, template.after);
-        return digits(template, shifted.setScale(after, RoundingMode.HALF_EVEN), after);
+        var rounded = shifted.setScale(after, RoundingMode.HALF_EVEN);
+        return fill(template, rounded.abs().toPlainString(), isNegative, after);
     }
 
     private static String write(
@@ -96,11 +100,8 @@ final class NumberFunctions {
             return exponential(value, after, exponentMode);
         }
         var shifted = value.scaleByPowerOfTen(template.shift);
-        return digits(template, shifted.setScale(after, RoundingMode.HALF_UP), after);
-    }
-
-    private static String digits(NumberTemplate template, BigDecimal value, int after) {
-        return fill(template, value.abs().toPlainString(), value.signum() < 0, after);
+        var rounded = shifted.setScale(after, RoundingMode.HALF_UP);
+        return fill(template, rounded.abs().toPlainString(), rounded.signum() < 0, after);
     }
 
     /// Digits that the template has no room for become #.

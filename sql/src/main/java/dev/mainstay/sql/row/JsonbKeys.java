@@ -1,0 +1,42 @@
+package dev.mainstay.sql.row;
+
+import dev.mainstay.sql.type.Json;
+import java.nio.charset.StandardCharsets;
+
+/// The order of jsonb values as bytes: a byte for the kind, then a scalar's value, or a container's
+/// size and its parts.
+final class JsonbKeys {
+
+    private JsonbKeys() {}
+
+    static void write(KeySink sink, Json json) {
+        if (json instanceof Json.Array array && array.size() == 0) {
+            // PostgreSQL sorts an outermost empty array before all scalars.
+            sink.int1(0);
+        } else {
+            value(sink, json);
+        }
+    }
+
+    private static void value(KeySink sink, Json json) {
+        switch (json) {
+            case Json.Null _ -> sink.int1(1);
+            case Json.Text(var text) -> sink.int1(2).escaped(text.getBytes(StandardCharsets.UTF_8));
+            case Json.Numeral(var number) -> NumericKeys.write(sink.int1(3), number);
+            case Json.Bool(var isTrue) -> sink.int1(4).int1(isTrue ? 1 : 0);
+            case Json.Array(var elements) -> {
+                sink.int1(5).int4(elements.length);
+                for (var element : elements) {
+                    value(sink, element);
+                }
+            }
+            case Json.Members(var keys, var values) -> {
+                sink.int1(6).int4(keys.length);
+                for (int i = 0; i < keys.length; i++) {
+                    sink.escaped(keys[i].getBytes(StandardCharsets.UTF_8));
+                    value(sink, values[i]);
+                }
+            }
+        }
+    }
+}
