@@ -1,0 +1,80 @@
+package dev.mainstay.jepsen.queries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.jepsen.cluster.MainstayCluster;
+import dev.mainstay.jepsen.cluster.PostgresServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Compares Mainstay's answers to generated statements with those of PostgreSQL.
+///
+/// | property | meaning |
+/// |---|---|
+/// | `queries.seed` | the seed of the first round; each further round takes the next number |
+/// | `queries.rounds`, `queries.seconds` | the run ends when either is reached |
+/// | `queries.shrink` | the seconds that may be spent on making a finding small |
+/// | `sql.port`, `postgres.port`, `postgres.database` | servers that run already |
+///
+/// Findings are also written to `target/query-findings.sql`, and tolerated errors to
+/// `target/query-errors.sql`.
+@Tag("blackbox")
+class RandomQueriesTest {
+
+    private static final int MAX_FINDINGS = 40;
+
+    @Test
+    void fixedSeeds_getTheAnswersOfPostgres() throws IOException {
+        run(1, 12, 20);
+    }
+
+    @Test
+    @Tag("long")
+    void randomSeeds_getTheAnswersOfPostgres() throws IOException {
+        run(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 600);
+    }
+
+    private static void run(long seed, int rounds, int seconds) throws IOException {
+        var postgresPort = Integer.getInteger("postgres.port");
+        var mainstayPort = Integer.getInteger("sql.port");
+        try (var postgres = postgresPort == null ? PostgresServers.start(0, "fsync=off") : null;
+                var mainstay = mainstayPort == null ? MainstayCluster.start(1) : null;
+                var servers =
+                        new Servers(
+                                postgres == null ? postgresPort : postgres.port(0),
+                                System.getProperty("postgres.database", "postgres"),
+                                mainstay == null ? mainstayPort : mainstay.sqlPort(0))) {
+            compare(
+                    servers,
+                    Long.getLong("queries.seed", seed),
+                    Integer.getInteger("queries.rounds", rounds),
+                    Duration.ofSeconds(Integer.getInteger("queries.seconds", seconds)));
+        }
+    }
+
+    private static void compare(Servers servers, long first, int rounds, Duration limit)
+            throws IOException {
+        var shrinkTime = Duration.ofSeconds(Integer.getInteger("queries.shrink", 20));
+        var tally = new Tally();
+        var findings = new ArrayList<String>();
+        long deadline = System.nanoTime() + limit.toNanos();
+        long seed = first;
+        System.out.println("first seed: " + first);
+        do {
+            new Round(seed++, servers, tally, shrinkTime).run().ifPresent(findings::add);
+        } while (seed - first < rounds
+                && System.nanoTime() - deadline < 0
+                && findings.size() < MAX_FINDINGS);
+        System.out.printf("seeds %d to %d: %s%n", first, seed - 1, tally);
+        Files.writeString(Path.of("target", "query-findings.sql"), String.join("\n", findings));
+        Files.writeString(Path.of("target", "query-errors.sql"), tally.tolerated());
+        assertThat(findings).isEmpty();
+        assertThat(tally.shareOfQueriesWithRows()).isGreaterThan(0.4);
+    }
+}

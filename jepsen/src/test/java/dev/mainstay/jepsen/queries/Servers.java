@@ -1,0 +1,166 @@
+package dev.mainstay.jepsen.queries;
+
+import dev.mainstay.jepsen.compat.SqlClient;
+import dev.mainstay.jepsen.compat.SqlClient.Answer;
+import dev.mainstay.jepsen.queries.Statement.Kind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// A session on PostgreSQL and one on Mainstay. Runs each statement in both and judges the answers.
+final class Servers implements AutoCloseable {
+
+    enum Verdict {
+        SAME_RESULT,
+        BOTH_FAILED,
+        /// The answers differ in a way that SQL leaves open, or a server ran out of time.
+        OPEN,
+
+        DIFFERENT
+    }
+
+    record Outcome(Verdict verdict, Answer expected, Answer actual) {}
+
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "TimeZone", "UTC",
+                    "DateStyle", "ISO, MDY",
+                    "IntervalStyle", "postgres",
+                    "search_path", "random_queries",
+                    "synchronous_commit", "off",
+                    "statement_timeout", "3s");
+
+    private final SqlClient postgres;
+    private final SqlClient mainstay;
+    private boolean isInTransaction;
+
+    Servers(int postgresPort, String postgresDatabase, int mainstayPort) throws IOException {
+        postgres = new SqlClient(postgresPort, postgresDatabase, SETTINGS);
+        mainstay = new SqlClient(mainstayPort, "postgres", SETTINGS);
+    }
+
+    /// Gives both sessions an empty schema and their first settings.
+    void reset() {
+        both("rollback");
+        isInTransaction = false;
+        both("reset all");
+        run(postgres, Statement.command("set jit = off; set max_parallel_workers_per_gather = 0"));
+        both("drop schema if exists random_queries cascade");
+        both("create schema random_queries");
+    }
+
+    Outcome compare(Statement statement) {
+        boolean needsSavepoint = isInTransaction;
+        if (List.of("begin", "commit", "rollback").contains(statement.text())) {
+            isInTransaction = statement.text().equals("begin");
+            needsSavepoint = false;
+        }
+        if (needsSavepoint) {
+            both("savepoint step");
+        }
+        var expected = run(postgres, statement);
+        var actual = run(mainstay, statement);
+        var verdict = judge(statement, expected, actual);
+        if (needsSavepoint) {
+            both(
+                    verdict == Verdict.SAME_RESULT
+                            ? "release step"
+                            : "rollback to step; release step");
+        }
+        return new Outcome(verdict, expected, actual);
+    }
+
+    private static Verdict judge(Statement statement, Answer expected, Answer actual) {
+        var theirs = state(expected);
+        var ours = state(actual);
+        if (theirs.isEmpty() && ours.isEmpty()) {
+            return shown(statement, expected).equals(shown(statement, actual))
+                    ? Verdict.SAME_RESULT
+                    : Verdict.DIFFERENT;
+        }
+        if (ours.equals("XX000")) {
+            return Verdict.DIFFERENT;
+        }
+        if (theirs.equals(ours)) {
+            return Verdict.BOTH_FAILED;
+        }
+
+        if (ours.equals("57014") || List.of("57014", "0A000", "XX000").contains(theirs)) {
+            return Verdict.OPEN;
+        }
+        if (statement.kind() != Kind.CALL && !theirs.isEmpty() && !ours.isEmpty()) {
+            // A statement with two mistakes may report either.
+            return Verdict.BOTH_FAILED;
+        }
+        boolean isOpen =
+                switch (statement.kind()) {
+                    case CALL -> false;
+                    // PostgreSQL accepts a stable function in an index if constant folding removes
+                    // the call.
+                    case COMMAND -> ours.equals("42P17");
+                    // PostgreSQL evaluates constants while it plans, even if no row needs them.
+                    case QUERY, ORDERED_QUERY -> theirs.startsWith("22");
+                    // Whether new keys collide with old keys depends on the order in which rows
+                    // change.
+                    case WRITE ->
+                            theirs.startsWith("22")
+                                    || (!statement.text().contains("insert into")
+                                            && (theirs + ours).equals("23505"));
+                };
+        return isOpen ? Verdict.OPEN : Verdict.DIFFERENT;
+    }
+
+    static String state(Answer answer) {
+        return answer.error().getOrDefault('C', "");
+    }
+
+    /// Returns the lines of an answer that must be the same on both servers.
+    static List<String> shown(Statement statement, Answer answer) {
+        if (!answer.error().isEmpty()) {
+            return List.of(state(answer) + " " + answer.error().get('M'));
+        }
+        var lines = new ArrayList<>(answer.rows());
+        if (statement.kind() != Kind.ORDERED_QUERY) {
+            lines.sort(null);
+        }
+        // PostgreSQL reports the type modifier of an expression as its planner has simplified it.
+        boolean hasModifiers = statement.text().startsWith("select * ");
+        var columns =
+                answer.columns().stream()
+                        .map(column ->
+                                hasModifiers
+                                        ? column
+                                        : column.substring(0, column.lastIndexOf(':')))
+                        .toList();
+        lines.addFirst(answer.tag() + " " + columns);
+        return lines;
+    }
+
+    private void both(String command) {
+        run(postgres, Statement.command(command));
+        run(mainstay, Statement.command(command));
+    }
+
+    private static Answer run(SqlClient client, Statement statement) {
+        try {
+            if (!statement.isBound()) {
+                return client.run(Marks.literal(statement.text()));
+            }
+            var parameters = new ArrayList<String>();
+            return client.run(Marks.bound(statement.text(), parameters), parameters);
+        } catch (IOException e) {
+            throw new UncheckedIOException("no answer to " + statement.script(), e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (postgres;
+                mainstay) {
+            both("rollback");
+            both("drop schema if exists random_queries cascade");
+        }
+    }
+}

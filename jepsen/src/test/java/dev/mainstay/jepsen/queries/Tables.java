@@ -1,0 +1,217 @@
+package dev.mainstay.jepsen.queries;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Creates, fills, indexes and migrates the tables of a round.
+final class Tables {
+
+    interface Command {
+        /// Runs a statement on both servers, and tells whether it succeeded.
+        boolean run(String sql);
+    }
+
+    private static final List<SqlType> COMMON =
+            List.of(SqlType.INT4, SqlType.INT4, SqlType.TEXT, SqlType.TEXT, SqlType.DATE);
+
+    private final Dice dice;
+
+    private final Command command;
+
+    /// The few types of this round, so that columns of different tables can be joined.
+    private final List<SqlType> palette = new ArrayList<>();
+
+    private final List<Table> all = new ArrayList<>();
+
+    Tables(Dice dice, Command command) {
+        this.dice = dice;
+        this.command = command;
+        palette.add(dice.pick(COMMON));
+        palette.addAll(dice.some(SqlType.ALL, 3));
+    }
+
+    List<Table> all() {
+        return all;
+    }
+
+    void create(int rows) {
+        var table = new Table(dice.name("t"), rows);
+        var definitions = new ArrayList<String>();
+        for (int left = dice.between(2, 5); left > 0; left--) {
+            var column = newColumn();
+            table.columns.add(column);
+            definitions.add(definition(column, dice.percent(15)));
+        }
+        definitions.add(dice.below(definitions.size()), "id int4" + dice.oneOf("", " not null"));
+        if (dice.percent(65)) {
+            var key = dice.percent(45) ? List.of(Table.ID) : keys(table, 2, true);
+            definitions.add("primary key (" + names(key) + ")");
+            table.indexes.add(new Table.Index(key, "", true));
+        }
+        if (!command.run(
+                "create table %s (%s)".formatted(table.name, String.join(", ", definitions)))) {
+            return;
+        }
+        all.add(table);
+        for (int left = dice.below(3); left > 0; left--) {
+            index(table);
+        }
+        fill(table);
+        for (int left = dice.below(4); left > 0; left--) {
+            migrate(table);
+        }
+    }
+
+    private Column newColumn() {
+        var type = dice.pick(palette);
+        return new Column(
+                dice.name("@.c") + "_", dice.percent(60) ? dice.pick(type.comparable()) : type);
+    }
+
+    private String definition(Column column, boolean hasDefault) {
+        var text = column.of("").sql() + " " + column.type().declaration(dice);
+        if (!hasDefault) {
+            return text;
+        }
+        return text
+                + dice.oneOf("", " not null")
+                + " default "
+                + Marks.quoted(Grammar.value(dice, column.type()));
+    }
+
+    private List<Column> keys(Table table, int most, boolean isUnique) {
+        var keys = new ArrayList<>(dice.some(table.columns, most));
+        if (dice.percent(isUnique ? 65 : 15)) {
+            keys.add(dice.below(keys.size() + 1), Table.ID);
+        }
+        return keys;
+    }
+
+    static String names(List<Column> columns) {
+        return String.join(", ", columns.stream().map(column -> column.of("").sql()).toList());
+    }
+
+    private void fill(Table table) {
+        var insert = "insert into %s (%s) ".formatted(table.name, names(table.columnsAndId()));
+        if (table.rows > 100) {
+            var values = table.columns.stream().map(column -> series(column.type())).toList();
+            command.run(
+                    insert
+                            + "select %s, g from generate_series(1, %d) g on conflict do nothing"
+                                    .formatted(String.join(", ", values), table.rows));
+            return;
+        }
+        for (int id = 0; id < table.rows; id++) {
+            var values =
+                    table.columns.stream()
+                            .map(column ->
+                                    dice.percent(15)
+                                            ? "null"
+                                            : Marks.quoted(Grammar.value(dice, column.type())))
+                            .toList();
+            command.run(insert + "values (%s, %d)".formatted(String.join(", ", values), id));
+        }
+    }
+
+    /// Generates an expression of `g` that cycles through values which fit every declaration.
+    private String series(SqlType type) {
+        if (dice.percent(40) && type.comparable().contains(SqlType.INT4)) {
+            return "g * 37 % " + dice.between(50, 3000);
+        }
+        var values = new ArrayList<String>();
+        Grammar.section("values " + type.symbol()).stream()
+                .filter(value -> !type.comparable().contains(SqlType.TEXT) || value.length() < 2)
+                .limit(8)
+                .forEach(value -> values.add(Marks.quoted(value)));
+        return "(array[%s])[1 + g / %d %% %d]::%s"
+                .formatted(
+                        String.join(", ", values), dice.between(1, 9), values.size(), type.sql());
+    }
+
+    /// Changes a table or its statistics.
+    void migrate(Table table) {
+        var alter = "alter table " + table.name;
+        var column = dice.pick(table.columns);
+        var name = column.of("").sql();
+        switch (dice.below(10)) {
+            case 0, 1 -> {
+                var added = newColumn();
+                if (command.run(alter + " add " + definition(added, dice.percent(75)))) {
+                    table.columns.add(added);
+                }
+            }
+            case 2 -> {
+                if (table.columns.size() > 2 && command.run(alter + " drop " + name)) {
+                    table.columns.remove(column);
+                    table.forgetIndexes(column);
+                }
+            }
+            case 3 -> changeType(table, column);
+            case 4 ->
+                    command.run(
+                            alter
+                                    + " alter "
+                                    + name
+                                    + " "
+                                    + dice.oneOf(
+                                            "set not null",
+                                            "drop not null",
+                                            "drop default",
+                                            "set default "
+                                                    + Marks.quoted(
+                                                            Grammar.value(dice, column.type()))));
+            case 5, 6 -> command.run("analyze " + table.name);
+            default -> index(table);
+        }
+    }
+
+    private void changeType(Table table, Column column) {
+        var type = dice.percent(15) ? SqlType.TEXT : dice.pick(column.type().comparable());
+        var declaration = type.declaration(dice);
+        var name = column.of("").sql();
+        var using = dice.percent(40) ? " using " + name + "::" + declaration : "";
+        if (command.run(
+                "alter table %s alter %s type %s%s"
+                        .formatted(table.name, name, declaration, using))) {
+            table.columns.set(table.columns.indexOf(column), new Column(column.sql(), type));
+            table.forgetIndexes(column);
+        }
+    }
+
+    private void index(Table table) {
+        boolean isUnique = dice.percent(25);
+        var expressions = new Expressions(dice, table.columns);
+        var keys = new ArrayList<Column>();
+        var definitions = new ArrayList<String>();
+        for (var column : keys(table, 3, isUnique)) {
+            var key =
+                    dice.percent(80)
+                            ? column
+                            : new Column(
+                                    Marks.literal(expressions.of(column.type(), 1)), column.type());
+            keys.add(key);
+            var operators =
+                    key.type() == SqlType.TEXT && dice.percent(20) ? " text_pattern_ops" : "";
+            var sql =
+                    key.equals(column) && dice.percent(90)
+                            ? key.of("").sql()
+                            : "(" + key.of("").sql() + ")";
+            definitions.add(sql + operators + Grammar.pick(dice, "direction"));
+        }
+        var predicate = dice.percent(25) ? Marks.literal(expressions.predicate(dice.below(2))) : "";
+        var text =
+                "create %sindex on %s (%s)%s%s%s"
+                        .formatted(
+                                isUnique ? "unique " : "",
+                                table.name,
+                                String.join(", ", definitions),
+                                dice.percent(25)
+                                        ? " include (" + names(dice.some(table.columns, 3)) + ")"
+                                        : "",
+                                isUnique && dice.percent(20) ? " nulls not distinct" : "",
+                                predicate.isEmpty() ? "" : " where " + predicate.replace("@.", ""));
+        if (command.run(text)) {
+            table.indexes.add(new Table.Index(keys, predicate, isUnique));
+        }
+    }
+}
