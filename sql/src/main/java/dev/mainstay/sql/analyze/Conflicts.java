@@ -126,9 +126,7 @@ final class Conflicts {
                 found.add(index.oid());
             }
         }
-        if (found.isEmpty()) {
-            throw Query.Inference.noArbiter();
-        }
+
         return new Candidates(found, new Query.Inference(expressions, where));
     }
 

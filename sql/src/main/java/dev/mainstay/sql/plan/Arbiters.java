@@ -1,6 +1,8 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Oids;
@@ -37,7 +39,10 @@ final class Arbiters {
                         .map(Relation.Index::oid)
                         .toList();
         if (found.isEmpty()) {
-            throw Query.Inference.noArbiter();
+            throw new SqlException(
+                    SqlState.INVALID_COLUMN_REFERENCE,
+                    "there is no unique or exclusion constraint matching the ON CONFLICT"
+                            + " specification");
         }
         return found;
     }

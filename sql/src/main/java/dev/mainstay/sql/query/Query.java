@@ -1,7 +1,5 @@
 package dev.mainstay.sql.query;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -216,20 +214,12 @@ public final class Query {
 
     /// What ON CONFLICT says of its arbiters besides their plain columns. All columns in it are
     /// those of the target table.
-    public record Inference(List<Expr> expressions, @Nullable Expr where) {
-
-        public static SqlException noArbiter() {
-            return new SqlException(
-                    SqlState.INVALID_COLUMN_REFERENCE,
-                    "there is no unique or exclusion constraint matching the ON CONFLICT"
-                            + " specification");
-        }
-    }
+    public record Inference(List<Expr> expressions, @Nullable Expr where) {}
 
     /// ON CONFLICT. Assignments see the existing row as the result entry and the proposed one as
     /// `excludedEntry`.
     ///
-    /// @param indexes the oids of the arbiters, or none for any; `inference` narrows them down
+    /// @param indexes the candidates for `inference`; without that the arbiters, or none for any
     public record OnConflict(
             boolean isUpdate,
             List<Integer> indexes,
