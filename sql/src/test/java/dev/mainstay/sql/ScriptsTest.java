@@ -34,6 +34,7 @@ class ScriptsTest {
                 "procedures",
                 "rights",
                 "routines",
+                "row-types",
                 "slices",
                 "slots",
                 "subqueries",

@@ -151,10 +151,19 @@ final class Frame implements AutoCloseable, Calls.Place {
         }
         var row = RowTypes.of(catalog(), to);
         if (row != null && value instanceof PgRecord record) {
-            return record.typeOid() == to ? record : fitRow(record, row, to);
+            return fitRow(record, row, to);
         }
-        var converter =
-                converters.computeIfAbsent(new Conversion(from, to, typmod), this::converter);
+        return convert(value, new Conversion(from, to, typmod));
+    }
+
+    /// The value, of the base type of `type`, once it has passed the constraints of that domain.
+    @Nullable Object checkDomain(@Nullable Object value, int type) {
+        int base = RowTypes.base(catalog(), type);
+        return base == type ? value : convert(value, new Conversion(base, type, -1));
+    }
+
+    private @Nullable Object convert(@Nullable Object value, Conversion conversion) {
+        var converter = converters.computeIfAbsent(conversion, this::converter);
         converter.cell[0] = value;
         return converter.evaluator.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
     }
@@ -167,20 +176,37 @@ final class Frame implements AutoCloseable, Calls.Place {
         return new Converter(cell, Expressions.compile(expression, running), running);
     }
 
-    /// Field by field; what is missing is null, what is too much is left out.
+    /// A row as a value of `type`, whose fields are `wanted`. Every row that code puts into a
+    /// variable or a result of a row type comes through here, so that its fields obey the declared
+    /// type modifiers and domains.
     PgRecord fitRow(PgRecord record, NamedTypes wanted, int type) {
+        int base = RowTypes.base(catalog(), type);
+        boolean fits = record.typeOid() == base && base != Oids.RECORD;
+        var fitted = fits ? record : new PgRecord(base, wanted, fitFields(record, wanted));
+        checkDomain(fitted, type);
+        return fitted;
+    }
+
+    /// Missing fields are null, and surplus ones are left out.
+    private @Nullable Object[] fitFields(PgRecord record, NamedTypes wanted) {
         @Nullable Object[] fields = new @Nullable Object[wanted.size()];
         int next = 0;
         for (int i = 0; i < fields.length; i++) {
+            int to = wanted.get(i).oid();
             while (next < record.fields().length && record.isDropped(next)) {
                 next++;
             }
-            if (wanted.get(i).oid() != Oids.VOID && next < record.fields().length) {
+            if (to != Oids.VOID && next < record.fields().length) {
                 int from = record.types().get(next).oid();
-                fields[i] = fit(record.fields()[next++], from, wanted.get(i).oid(), -1);
+                boolean hasTypmod =
+                        from == to && RowTypes.knownTypmod(record, next) == wanted.typmod(i);
+                fields[i] =
+                        fit(record.fields()[next++], from, to, hasTypmod ? -1 : wanted.typmod(i));
+            } else {
+                checkDomain(null, to);
             }
         }
-        return new PgRecord(type, wanted, fields);
+        return fields;
     }
 
     Analyzer analyzer(@Nullable Shapes shapes) {

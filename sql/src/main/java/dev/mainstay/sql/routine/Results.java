@@ -111,7 +111,7 @@ final class Results {
     /// A value of another type as the function's result.
     @Nullable Object fit(Frame frame, @Nullable Object result, int from) {
         if (result == null) {
-            return null;
+            return plain.kind() == 'd' ? frame.checkDomain(null, type) : null;
         }
         if (!isRow()) {
             return frame.fit(result, from, type, -1);
@@ -175,12 +175,12 @@ final class Results {
     }
 
     /// A row of a query as an element of the set.
-    @Nullable Object element(List<RowColumn> columns, @Nullable Object[] fields) {
+    ///
+    /// @param columns of the query, which have passed [#check]
+    @Nullable Object element(Frame frame, NamedTypes columns, @Nullable Object[] fields) {
         return isRow()
-                ? row == null
-                        ? new PgRecord(type, RowTypes.of(columns), fields.clone())
-                        : new PgRecord(type, row, RowTypes.spread(fields, row))
-                : fields[0];
+                ? fit(frame, RowTypes.record(columns, fields.clone()), Oids.RECORD)
+                : fit(frame, fields[0], columns.getFirst().oid());
     }
 
     /// The values of OUT parameters as a result.

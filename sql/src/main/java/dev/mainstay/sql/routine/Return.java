@@ -64,8 +64,9 @@ final class Return extends Step {
                         "cannot open INSERT query as cursor: it gives no rows");
             }
             frame.results.check(columns);
+            var types = RowTypes.of(columns);
             for (var row = rows.next(); row != null; row = rows.next()) {
-                frame.results.add(frame.results.element(columns, row));
+                frame.results.add(frame.results.element(frame, types, row));
                 count++;
             }
         } catch (SqlException e) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.routine;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
@@ -38,13 +39,15 @@ final class RowTypes {
             names.add(column.isDropped() ? "" : column.name());
             types.add(type(catalog, column.isDropped() ? Oids.VOID : column.type()));
         }
-        return NamedTypes.of(names, types);
+        return NamedTypes.of(
+                names, types, relation.columns().stream().map(Relation.Column::typmod).toList());
     }
 
     static NamedTypes of(List<RowColumn> columns) {
         return NamedTypes.of(
                 columns.stream().map(RowColumn::name).toList(),
-                columns.stream().map(RowColumn::type).toList());
+                columns.stream().map(RowColumn::type).toList(),
+                columns.stream().map(RowColumn::typmod).toList());
     }
 
     /// How many fields there are without those of dropped columns.
@@ -56,16 +59,23 @@ final class RowTypes {
         return count;
     }
 
-    /// The columns of a query as the fields of a row, in which dropped ones stay empty.
-    static @Nullable Object[] spread(@Nullable Object[] columns, NamedTypes row) {
-        @Nullable Object[] fields = new @Nullable Object[row.size()];
-        int next = 0;
-        for (int i = 0; i < fields.length; i++) {
-            if (row.get(i).oid() != Oids.VOID) {
-                fields[i] = columns[next++];
-            }
-        }
-        return fields;
+    /// The type below all domains.
+    static int base(CatalogView catalog, int oid) {
+        var type = catalog.type(oid);
+        return type != null && type.kind() == 'd' ? base(catalog, type.base()) : oid;
+    }
+
+    /// The type modifier that a field of this row is declared with, or -1.
+    static int typmod(CatalogView catalog, PgRecord row, int place) {
+        var type = catalog.type(row.typeOid());
+        var relation =
+                type == null || type.kind() != 'c' ? null : catalog.relation(type.relation());
+        return relation != null ? relation.column(place + 1).typmod() : knownTypmod(row, place);
+    }
+
+    /// The type modifier that the value of a field is known to have, or -1.
+    static int knownTypmod(PgRecord row, int place) {
+        return row.types() instanceof NamedTypes types ? types.typmod(place) : -1;
     }
 
     static PgRecord record(NamedTypes types, @Nullable Object[] fields) {

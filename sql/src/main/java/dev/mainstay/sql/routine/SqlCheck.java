@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Memory;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -80,9 +81,7 @@ final class SqlCheck {
             }
             return;
         }
-        if (targets.size() == 1
-                && targets.getFirst().expression().type() == signature.result()
-                && signature.result() != Oids.RECORD) {
+        if (targets.size() == 1 && isWholeRow(targets.getFirst().expression())) {
             return;
         }
         var wanted = row.stream().filter(type -> type.oid() != Oids.VOID).toList();
@@ -100,6 +99,14 @@ final class SqlCheck {
         if (targets.size() > wanted.size()) {
             throw mismatch("Final statement returns too many columns.");
         }
+    }
+
+    /// Whether a single column is the function's row itself, and not its first field.
+    private boolean isWholeRow(Expr column) {
+        int wanted = RowTypes.base(catalog, signature.result());
+        return wanted != Oids.RECORD
+                && (RowTypes.base(catalog, column.type()) == wanted
+                        || (column instanceof Expr.Row && column.type() == Oids.RECORD));
     }
 
     private String name(int type) {

@@ -145,8 +145,10 @@ final class Target {
         int at = place(row, name);
         @Nullable Object[] fields = row.fields().clone();
         int wanted = row.types().get(at).oid();
-        fields[at] = frame.fit(value, type == 0 ? wanted : type, wanted, -1);
-        frame.set(slot, new PgRecord(row.typeOid(), row.types(), fields));
+        int typmod = RowTypes.typmod(frame.catalog(), row, at);
+        fields[at] = frame.fit(value, type == 0 ? wanted : type, wanted, typmod);
+        var changed = new PgRecord(row.typeOid(), row.types(), fields);
+        frame.set(slot, frame.checkDomain(changed, slot.type()));
     }
 
     private int place(PgRecord row, String name) {
@@ -169,7 +171,10 @@ final class Target {
         if (type == null) {
             throw Shapes.unassigned(slot);
         }
-        return new PgRecord(slot.type(), type, new @Nullable Object[type.size()]);
+        return new PgRecord(
+                RowTypes.base(frame.catalog(), slot.type()),
+                type,
+                new @Nullable Object[type.size()]);
     }
 
     /// Puts the value of an expression into a place inside of the variable.

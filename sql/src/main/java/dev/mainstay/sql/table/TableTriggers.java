@@ -9,6 +9,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Expressions;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Footprint;
 import dev.mainstay.sql.type.PgRecord;
@@ -237,6 +238,21 @@ final class TableTriggers {
                     .withDetail(difference(result));
         }
         System.arraycopy(result.fields(), 0, now, 0, now.length);
+        if (result.typeOid() != table.rowType()) {
+            applyTypmods(now);
+        }
+    }
+
+    /// A row of another type has the right types of fields, but not their lengths and scales.
+    private void applyTypmods(@Nullable Object[] row) {
+        var rules = execution.env().service(TableRules.class);
+        for (var column : table.columns()) {
+            if (column.typmod() >= 0 && !column.isDropped()) {
+                int place = column.number() - 1;
+                var value = rules.assigned(new Expr.Slot(0, place, column.type(), -1), column);
+                row[place] = Expressions.compile(value, execution).value(row, Evaluator.NO_ROW);
+            }
+        }
     }
 
     private String difference(PgRecord result) {

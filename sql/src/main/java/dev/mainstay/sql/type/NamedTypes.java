@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type;
 
 import java.util.AbstractList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,17 +11,30 @@ public final class NamedTypes extends AbstractList<PgType> {
 
     private final List<String> names;
     private final List<PgType> types;
+    private final List<Integer> typmods;
 
-    private NamedTypes(List<String> names, List<PgType> types) {
+    private NamedTypes(List<String> names, List<PgType> types, List<Integer> typmods) {
         this.names = names;
         this.types = types;
+        this.typmods = typmods;
     }
 
+    /// Of fields without type modifiers.
     public static NamedTypes of(List<String> names, List<PgType> types) {
+        return of(names, types, Collections.nCopies(types.size(), -1));
+    }
+
+    public static NamedTypes of(List<String> names, List<PgType> types, List<Integer> typmods) {
         if (names.size() != types.size()) {
             throw new IllegalArgumentException(names + " do not name " + types.size() + " fields");
         }
-        return new NamedTypes(List.copyOf(names), List.copyOf(types));
+        return new NamedTypes(List.copyOf(names), List.copyOf(types), List.copyOf(typmods));
+    }
+
+    /// The type modifier of a field, as the 6 and 2 of `numeric(6,2)`; -1 if it has none, or if the
+    /// maker of the row did not know it.
+    public int typmod(int index) {
+        return typmods.get(index);
     }
 
     public List<String> names() {
@@ -40,7 +54,10 @@ public final class NamedTypes extends AbstractList<PgType> {
     /// Other names are another list.
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof NamedTypes n && names.equals(n.names) && types.equals(n.types);
+        return other instanceof NamedTypes n
+                && names.equals(n.names)
+                && types.equals(n.types)
+                && typmods.equals(n.typmods);
     }
 
     @Override

@@ -1,13 +1,20 @@
 package dev.mainstay.sql.execute.node;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Expressions;
 import dev.mainstay.sql.execute.expression.SetEvaluator;
+import dev.mainstay.sql.function.Procedures;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -23,6 +30,10 @@ final class FunctionRows implements Rows {
     private final boolean hasOrdinality;
     private final @Nullable Object[] output;
     private final List<Iterator<@Nullable Object>> open = new ArrayList<>();
+
+    /// By call, the columns that each of its rows must be checked against; else null.
+    private final List<@Nullable List<RowColumn>> promised = new ArrayList<>();
+
     private long ordinal;
 
     FunctionRows(Plan.FunctionScan scan, Execution execution) {
@@ -35,6 +46,7 @@ final class FunctionRows implements Rows {
             widths[i] = scan.widths().get(i);
             var columns = columns(scan, column, widths[i]);
             calls[i] = Expressions.compileSet(scan.calls().get(i), columns, execution);
+            promised.add(givesAnyRow(scan.calls().get(i)) ? columns : null);
             column += widths[i];
         }
         hasOrdinality = scan.hasOrdinality();
@@ -62,7 +74,12 @@ final class FunctionRows implements Rows {
             var set = open.get(i);
             boolean hasNext = set.hasNext();
             hasRow |= hasNext;
-            spread(hasNext ? set.next() : null, at, widths[i]);
+            var value = hasNext ? set.next() : null;
+            var columns = promised.get(i);
+            if (columns != null && value instanceof PgRecord row) {
+                check(row, columns);
+            }
+            spread(value, at, widths[i]);
             at += widths[i];
         }
         if (!hasRow) {
@@ -72,6 +89,54 @@ final class FunctionRows implements Rows {
             output[at] = ++ordinal;
         }
         return output;
+    }
+
+    /// Whether the call hands on rows of its arguments, as `unnest` does: only the query's column
+    /// definition list says what they hold. A function that is declared to return `record` makes
+    /// its rows from that list.
+    private static boolean givesAnyRow(Expr call) {
+        if (call.type() != Oids.RECORD) {
+            return false;
+        }
+        if (!(call instanceof Expr.FunctionCall function)) {
+            return true;
+        }
+        var builtIn = Procedures.of(function.function());
+        return builtIn != null && builtIn.returnType() != Oids.RECORD;
+    }
+
+    private void check(PgRecord row, List<RowColumn> columns) {
+        if (row.fields().length != columns.size()) {
+            throw mismatch(
+                    "Returned row contains %d attributes, but query expects %d."
+                            .formatted(row.fields().length, columns.size()));
+        }
+        for (int i = 0; i < columns.size(); i++) {
+            var given = row.types().get(i);
+            var wanted = columns.get(i).type();
+            if (given.oid() != wanted.oid()
+                    && plain(given) != (wanted.kind() == 'd' ? 0 : plain(wanted))) {
+                throw mismatch(
+                        "Returned type %s at ordinal position %d, but query expects %s."
+                                .formatted(
+                                        TypeNames.format(given), i + 1, TypeNames.format(wanted)));
+            }
+        }
+    }
+
+    /// One type for all whose values can stand for each other without a conversion.
+    private int plain(PgType type) {
+        if (type.kind() == 'd') {
+            return plain(execution.type(type.base()));
+        }
+        return type.oid() == Oids.VARCHAR || type.oid() == Oids.UNKNOWN ? Oids.TEXT : type.oid();
+    }
+
+    private static SqlException mismatch(String detail) {
+        return new SqlException(
+                        SqlState.DATATYPE_MISMATCH,
+                        "function return row and query-specified return row do not match")
+                .withDetail(detail);
     }
 
     private void begin() {
