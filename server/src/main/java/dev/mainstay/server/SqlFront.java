@@ -323,7 +323,13 @@ final class SqlFront implements AutoCloseable {
 
     /// See [dev.mainstay.sql.txn.NodeLocks#holdBack].
     Runnable holdBack() {
-        return database.locks().holdBack(HOLD_BACK);
+        var release = database.locks().holdBack(HOLD_BACK);
+        try {
+            database.leaderSnapshots().prove();
+        } catch (SqlException e) {
+            LOG.debug("no majority has confirmed the leader before its switchover", e);
+        }
+        return release;
     }
 
     /// To be called once another node leads: transactions that are under way may still end.

@@ -6,6 +6,7 @@ import dev.mainstay.sql.query.Access;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.session.Column;
 import dev.mainstay.sql.session.Engine.Prepared;
+import dev.mainstay.sql.txn.Proof;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ record PlannedStatement(
         List<Column> columns,
         List<Access> accesses,
         List<Integer> schemas,
+        Proof proof,
         long made)
         implements Prepared {
 
@@ -40,7 +42,7 @@ record PlannedStatement(
                 new Plan.Statement(
                         command, NOTHING, List.of(), 0, List.of(), true, List.of(), epoch);
         return new PlannedStatement(
-                plan, failure, parameterTypes, columns, List.of(), List.of(), 0);
+                plan, failure, parameterTypes, columns, List.of(), List.of(), Proof.FIRST, 0);
     }
 
     /// Reading one row by its key is right for a table of any size.
@@ -100,20 +102,6 @@ record PlannedStatement(
                 || (plan.root() instanceof Plan.Modify modify
                         && modify.table().session() != 0
                         && plan.subPlans().stream().noneMatch(Plan.Modify.class::isInstance));
-    }
-
-    @Override
-    public boolean readsTables() {
-        return !(plan.root() instanceof Plan.Modify modify)
-                ? !plan.relations().isEmpty()
-                : modify.command() != Query.Command.INSERT
-                        || plan.relations().size() > 1
-                        || maySkip(modify.conflict());
-    }
-
-    /// Then nothing may be written, and no commit says that the row in the way is still there.
-    private static boolean maySkip(Plan.@Nullable Conflict conflict) {
-        return conflict != null && (!conflict.isUpdate() || conflict.condition() != null);
     }
 
     @Override

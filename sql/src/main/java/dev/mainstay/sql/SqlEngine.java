@@ -171,6 +171,7 @@ public final class SqlEngine implements Engine {
                     columns,
                     accesses,
                     List.copyOf(schemas),
+                    Proofs.needed(statement, query, plan, catalog),
                     System.nanoTime());
         } catch (SqlException e) {
             // As 1/0: PostgreSQL finds it when the statement is bound.

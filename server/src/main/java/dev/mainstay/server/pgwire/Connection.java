@@ -115,6 +115,9 @@ final class Connection implements Runnable {
                     .withHint("Connect with sslmode=require, or verify-full.");
         }
         port.awaitStart();
+        if (wantsNewest(startup)) {
+            sessions.tryCatchUp();
+        }
         var catalog = sessions.look();
         shown = encryption.shown();
         var guest =
@@ -152,6 +155,11 @@ final class Connection implements Runnable {
                 port.forget(session.processId());
             }
         }
+    }
+
+    private static boolean wantsNewest(Startup.Open startup) {
+        var mode = startup.parameters().getOrDefault("ha.read_mode", "auto");
+        return mode.equalsIgnoreCase("auto") || mode.equalsIgnoreCase("strict");
     }
 
     private static boolean isContentWithAnyNode(Startup.Open startup) {

@@ -45,6 +45,8 @@ public final class NodeReplica implements Replica {
     /// Half of the shortest time that libpq gives a host.
     private static final long GUEST_NANOS = 1_000_000_000;
 
+    private static final long CATCH_UP_NANOS = 500_000_000;
+
     private static final long IMPORT_MILLIS = 3_000;
 
     private static final int PARTS_IN_FLIGHT = 4;
@@ -129,6 +131,18 @@ public final class NodeReplica implements Replica {
             }
         }
         return null;
+    }
+
+    @Override
+    public void tryCatchUp() {
+        if (gateway.standing().leader() == null) {
+            return;
+        }
+        try {
+            await(ready -> gateway.whenStrict(System.nanoTime() + CATCH_UP_NANOS, ready));
+        } catch (SqlException _) {
+            // The caller makes do with what this node has.
+        }
     }
 
     private void awaitStrict() {

@@ -529,7 +529,9 @@ class SqlReplicationTest {
             var effects = new Replica.Effects(id, 0, 0, writes, List.of(), List.of(), null, 200);
             members.isolate(old);
 
-            var failure = catchThrowableOfType(SqlException.class, () -> replica.commit(effects));
+            var failure =
+                    catchThrowableOfType(
+                            SqlException.class, () -> replica.commitForClient(effects));
 
             // Their patience is an hour.
             assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.open(Recency.STRICT));

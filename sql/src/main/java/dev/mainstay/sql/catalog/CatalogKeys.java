@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 public final class CatalogKeys {
 
     /// Written by each change of the catalog, so that one look says whether a snapshot is current.
-    public static final Key EPOCH = Key.copyOf(Keyspace.CATALOG, (byte) 'E');
+    public static final Key EPOCH = Keyspace.CATALOG_EPOCH;
 
     /// The counter of oids; counts from [#FIRST_OID].
     public static final Key OIDS = Key.copyOf(Keyspace.CATALOG, (byte) 'O');

@@ -1,9 +1,11 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.analyze.Variables;
+import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.session.Engine.Prepared;
+import dev.mainstay.sql.txn.Proof;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,13 @@ record Compiled(
 
     boolean isEmpty() {
         return source.text().isEmpty();
+    }
+
+    /// EXPLAIN and DECLARE do not do with their query what its own proof counts on.
+    Proof proof() {
+        return prepared != null && source.statement() instanceof PreparableStmt
+                ? prepared.proof()
+                : Proof.FIRST;
     }
 
     boolean isPlanned() {

@@ -16,6 +16,7 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Engine.Prepared;
+import dev.mainstay.sql.txn.Proof;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -65,27 +66,28 @@ final class Compiler {
 
     private Compiled plan(
             Source source, Statement planned, List<Integer> types, @Nullable Variables variables) {
-        boolean reads = mayReadTables(planned);
-        context.beginStatement(reads);
+        var guess = guess(source.statement());
+        context.beginStatement(guess);
         var inner =
                 planned.equals(source.statement())
                         ? source
                         : new Source(
                                 source.text(),
                                 new RawStmt(planned, source.raw().from(), source.raw().to()));
-        Prepared prepared;
+        Prepared prepared = null;
         try {
             prepared = context.engine().prepare(inner, types, variables, context.work());
         } catch (SqlException e) {
-            if (reads) {
+            // What is missing may have been made elsewhere a moment ago.
+            if (guess == Proof.FIRST) {
                 throw e;
             }
-            // What is missing may have been made elsewhere a moment ago.
-            context.beginStatement(true);
-            prepared = context.engine().prepare(inner, types, variables, context.work());
         }
-        if (prepared.readsTables() && !reads) {
+        if (prepared == null || prepared.proof().compareTo(guess) > 0) {
             context.beginStatement(true);
+            if (prepared == null || prepared.catalogEpoch() != context.view().epoch()) {
+                prepared = context.engine().prepare(inner, types, variables, context.work());
+            }
         }
         return new Compiled(
                 source,
@@ -97,13 +99,16 @@ final class Compiler {
                 variables);
     }
 
-    /// A guess that spares most statements a second view.
-    private static boolean mayReadTables(Statement statement) {
+    /// The least that the statement can need, by its text. Its plan may ask for more.
+    private static Proof guess(Statement statement) {
         return switch (statement) {
-            case SelectStmt select -> !select.fromClause().isEmpty() || select.larg() != null;
-            case InsertStmt insert ->
-                    insert.selectStmt() != null && insert.selectStmt().valuesLists().isEmpty();
-            default -> true;
+            case SelectStmt select when select.fromClause().isEmpty() && select.larg() == null ->
+                    Proof.NONE;
+            case InsertStmt insert
+                    when insert.selectStmt() == null
+                            || !insert.selectStmt().valuesLists().isEmpty() ->
+                    Proof.AT_COMMIT;
+            default -> Proof.FIRST;
         };
     }
 
@@ -142,7 +147,7 @@ final class Compiler {
         if (prepared == null) {
             return null;
         }
-        context.beginStatement(prepared.readsTables());
+        context.beginStatement(known.proof());
         boolean isCurrent =
                 prepared.catalogEpoch() == context.view().epoch()
                         && !prepared.isOutdated()

@@ -3,19 +3,25 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.routine.Calls;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.setting.Settings;
 import dev.mainstay.sql.txn.LocksInUse;
 import dev.mainstay.sql.txn.Present;
+import dev.mainstay.sql.txn.Proof;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// What belongs to one session, for those who carry out its statements.
 final class Context {
+
+    /// The classes of errors that say nothing about the data or the catalog.
+    private static final Set<String> TRANSIENT = Set.of("08", "25", "40", "53", "55", "57");
 
     final Sessions node;
     final int processId;
@@ -59,6 +65,9 @@ final class Context {
     /// Whether a view of the present statement, or of one around it, was proven to be new.
     private boolean isProvenSince;
 
+    /// The number of the statement whose snapshot only its commit will prove; -1 for none.
+    private long unproven = -1;
+
     /// How many portals had been made when the last transaction ended.
     private long madeBefore;
 
@@ -101,16 +110,40 @@ final class Context {
     ///
     /// @param isProven whether that must be everything that anybody was told of
     void beginStatement(boolean isProven) {
+        beginStatement(isProven ? Proof.FIRST : Proof.NONE);
+    }
+
+    void beginStatement(Proof needed) {
         if (isViewFixed) {
             return;
         }
         statement++;
-        if (block.awaitOwn(isProven, cancellation::check)) {
+        if (block.awaitOwn(needed == Proof.FIRST, cancellation::check)) {
             lost.give();
         }
-        // What a function sees may be no older than the statement that called it: that is enough.
-        env.begin(block.beginStatement(isProven && !(isInside && isProvenSince)));
-        isProvenSince = isProven || (isInside && isProvenSince);
+        // Code may see nothing older than the statement that called it, and that is enough.
+        var proof = !isInside ? needed : isProvenSince ? Proof.NONE : Proof.FIRST;
+        env.begin(block.beginStatement(proof));
+        isProvenSince = isInside || proof == Proof.FIRST;
+        unproven = proof == Proof.AT_COMMIT ? statement : -1;
+    }
+
+    /// The error that the client shall see: a statement that ran with an unproven snapshot must not
+    /// fail because the snapshot was stale.
+    SqlException confirm(SqlException error) {
+        var transaction = block.begun();
+        boolean isUnproven = unproven == statement;
+        unproven = -1;
+        if (isUnproven
+                && transaction != null
+                && !TRANSIENT.contains(error.code().substring(0, 2))) {
+            try {
+                node.database().leaderSnapshots().checkError(transaction);
+            } catch (SqlException e) {
+                return e;
+            }
+        }
+        return error;
     }
 
     /// What [#leave] goes back to.
@@ -131,7 +164,7 @@ final class Context {
         isInside = true;
         if (isFixed && block.awaitOwn(true, cancellation::check)) {
             // A caller that reads something itself has waited before.
-            env.begin(block.beginStatement(false));
+            env.begin(block.beginStatement(Proof.NONE));
         }
         isViewFixed = isFixed;
         return outer;
@@ -182,6 +215,8 @@ final class Context {
 
     /// Goes back to what a portal sees, if other statements came between.
     void resume(Portal portal) {
+        // Volatile functions take new snapshots, and time has passed since the last proof.
+        isProvenSince &= isInside;
         if (!portal.isHeld() && portal.snapshot != null && portal.statement != statement) {
             transaction().resume(portal.snapshot);
             portal.statement = ++statement;
@@ -247,6 +282,8 @@ final class Context {
             if (begun != null && !begun.deferred().isEmpty()) {
                 // The last statement's may be older than that of the code within it.
                 env.forgetCatalog();
+                // Deferred triggers must see what was acknowledged before the COMMIT.
+                isProvenSince &= isInside;
             }
             block.commit(hasty);
         } catch (RuntimeException | Error e) {

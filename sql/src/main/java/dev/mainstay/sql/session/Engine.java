@@ -12,6 +12,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.txn.Proof;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
@@ -111,8 +112,8 @@ public interface Engine {
         /// Whether it neither writes nor locks, but for temporary tables.
         boolean isReadOnly();
 
-        /// Whether it reads tables, so that its view must contain all that was acknowledged.
-        boolean readsTables();
+        /// When its snapshot must be shown to contain all that was acknowledged.
+        Proof proof();
 
         /// Plans of another epoch are made again.
         long catalogEpoch();

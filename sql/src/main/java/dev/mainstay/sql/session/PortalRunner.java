@@ -275,7 +275,7 @@ final class PortalRunner {
         var compiled = portal.compiled;
         var plan = compiled.prepared();
         if (plan != null && portal.statement != context.statement()) {
-            context.beginStatement(plan.readsTables());
+            context.beginStatement(compiled.proof());
         }
         portal.start(runner.start(compiled, portal.arguments));
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.SessionStmt.DeallocateStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExecuteStmt;
@@ -38,7 +39,7 @@ final class PreparedCommands {
         if (names.isEmpty()) {
             return List.of();
         }
-        context.beginStatement(false);
+        context.beginStatement(true);
         var types = new ArrayList<Integer>();
         for (var name : names) {
             types.add(context.engine().type(name, context.work()));
@@ -48,6 +49,10 @@ final class PreparedCommands {
 
     Running execute(ExecuteStmt statement, Source source) {
         var named = context.statements.get(statement.name());
+        if (!statement.params().stream().allMatch(Expression.AConst.class::isInstance)) {
+            // The arguments may read anything.
+            context.beginStatement(true);
+        }
         named.compiled = compiler.refresh(named.compiled);
         named.runs++;
         var types = named.compiled.parameterTypes();

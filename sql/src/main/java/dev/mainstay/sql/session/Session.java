@@ -207,7 +207,7 @@ public final class Session implements AutoCloseable {
     /// Something went wrong: the transaction is undone or waits for its end. Answers the error as
     /// the client shall see it.
     public SqlException fail(SqlException error) {
-        var explained = context.cancellation.explain(error);
+        var explained = context.confirm(context.cancellation.explain(error));
         context.node.counters().failed(explained);
         portals.forgetAttempt();
         context.fail();

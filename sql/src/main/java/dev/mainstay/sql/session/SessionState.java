@@ -383,7 +383,7 @@ final class SessionState implements Backend, Settings.Session {
 
     private void checkRole(String name) {
         if (!name.equals(NONE)) {
-            context.beginStatement(false);
+            context.beginStatement(true);
             checkRole(context.view(), name);
         }
     }
@@ -411,7 +411,7 @@ final class SessionState implements Backend, Settings.Session {
             restoreRole(null, isLocal);
             return context.login.user();
         }
-        context.beginStatement(false);
+        context.beginStatement(true);
         var wanted = role(context.view(), name);
         if (!signedOn.wasSuperuser() && wanted.oid() != signedOn.oid()) {
             throw denied("permission denied to set session authorization \"" + name + "\"");

@@ -108,6 +108,12 @@ public final class Sessions implements Backends, AutoCloseable {
         isSwept = true;
     }
 
+    /// Before a sign-on: waits for the roles and passwords that were changed elsewhere a moment
+    /// ago. A node without a leader goes by what it has, as a PostgreSQL standby does.
+    public void tryCatchUp() {
+        database.tryCatchUp();
+    }
+
     /// The catalog as a new transaction sees it, for those who have no session yet.
     public Snapshot look() {
         var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);

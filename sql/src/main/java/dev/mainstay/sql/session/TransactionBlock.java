@@ -7,6 +7,7 @@ import dev.mainstay.sql.setting.Settings;
 import dev.mainstay.sql.txn.Attempt;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.EarlyCommits;
+import dev.mainstay.sql.txn.Proof;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
@@ -159,9 +160,9 @@ final class TransactionBlock {
         return early;
     }
 
-    /// The view of a new statement. `isProven`: see [Transaction#beginStatement]; a view that is
-    /// kept may be needed by a later statement that reads.
-    Transaction beginStatement(boolean isProven) {
+    /// The view of a new statement. One that is kept may be needed by a later statement that reads,
+    /// so it is always proven.
+    Transaction beginStatement(Proof proof) {
         var present = transaction();
         long timeout = settings.limits().lockTimeoutMillis();
         if (timeout != lockTimeoutMillis) {
@@ -169,7 +170,12 @@ final class TransactionBlock {
             present.setLockTimeout(timeout);
         }
         present.setRecency(recency());
-        present.beginStatement(isProven || level() != Isolation.READ_COMMITTED);
+        boolean isKept = level() != Isolation.READ_COMMITTED;
+        boolean mayAssume =
+                proof == Proof.AT_COMMIT && !isKept && recency.mode() == Recency.Mode.STRICT;
+        if (!mayAssume || !database.leaderSnapshots().beginStatement(present)) {
+            present.beginStatement(isKept || proof != Proof.NONE);
+        }
         return present;
     }
 

@@ -82,6 +82,11 @@ public interface Database {
     /// Fails with 55000 unless the cluster [#allows] the feature.
     void require(Feature feature);
 
+    LeaderSnapshots leaderSnapshots();
+
+    /// See [Replica#tryCatchUp].
+    void tryCatchUp();
+
     /// Of a node that does not lead.
     Replay replay();
 

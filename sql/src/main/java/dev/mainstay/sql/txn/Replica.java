@@ -19,6 +19,12 @@ public interface Replica {
     /// A view that is as new as it must be; waits for it.
     ReadView open(Recency recency);
 
+    /// Waits until this node has all that was acknowledged, as a strict read does, but gives up
+    /// after a moment, and at once if no leader is known.
+    default void tryCatchUp() {
+        open(Recency.STRICT).close();
+    }
+
     /// See [Database#allows].
     boolean allows(Feature feature);
 

@@ -26,6 +26,7 @@ public final class StoreDatabase implements Database {
     private final Replica replica;
     private final NodeLocks locks;
     private final Attempts attempts;
+    private final LeaderSnapshots leaderSnapshots;
 
     private final OwnNumbers numbers = new OwnNumbers();
     private final PromisedCommits promised;
@@ -45,6 +46,7 @@ public final class StoreDatabase implements Database {
         this.replica = replica;
         locks = new NodeLocks(replica);
         attempts = new Attempts(replica);
+        leaderSnapshots = new LeaderSnapshots(replica);
         promised = new PromisedCommits(replica, numbers);
     }
 
@@ -155,7 +157,7 @@ public final class StoreDatabase implements Database {
                         propose(
                                 (StoreTransaction) transaction,
                                 attempt,
-                                effects.within(timeoutMillis)));
+                                guarded(transaction, effects, timeoutMillis)));
     }
 
     private Replica.Answer propose(
@@ -180,7 +182,12 @@ public final class StoreDatabase implements Database {
         commit(
                 mine,
                 null,
-                effects -> promised.commit(mine, effects.within(timeoutMillis), session, author));
+                effects ->
+                        promised.commit(
+                                mine,
+                                guarded(transaction, effects, timeoutMillis),
+                                session,
+                                author));
     }
 
     private void commit(
@@ -276,6 +283,23 @@ public final class StoreDatabase implements Database {
     public void expire(Transaction transaction) {
         boolean goesOn = transaction.isolation() == Transaction.Isolation.READ_COMMITTED;
         ((StoreTransaction) transaction).views.expire(goesOn ? replica.open() : null);
+    }
+
+    @Override
+    public LeaderSnapshots leaderSnapshots() {
+        return leaderSnapshots;
+    }
+
+    @Override
+    public void tryCatchUp() {
+        replica.tryCatchUp();
+    }
+
+    /// The effects as they go into the log.
+    private Replica.Effects guarded(
+            Transaction transaction, Replica.Effects effects, long timeoutMillis) {
+        var assumed = ((StoreTransaction) transaction).views.assumed;
+        return leaderSnapshots.guard(assumed, effects).within(timeoutMillis);
     }
 
     @Override

@@ -27,6 +27,9 @@ final class Views {
 
     private boolean isExpired;
 
+    /// What the last statement with an unproven snapshot took for granted; null if there was none.
+    LeaderSnapshots.@Nullable Leadership assumed;
+
     /// When the oldest view was opened, by [System#nanoTime]; 0 without any. Volatile: others look.
     private volatile long sinceNanos;
 

@@ -54,6 +54,11 @@ public final class MemoryReplica implements Replica {
     /// Closed while no majority answers. Volatile: set by tests.
     private volatile CountDownLatch majority = new CountDownLatch(0);
 
+    /// See [#lag]. Volatile: set by tests.
+    private volatile @Nullable SharedView lagging;
+
+    private volatile boolean isDeposed;
+
     private @Nullable NodeLocks locks;
     private @Nullable Supplier<Holder> way;
     private final Replay replay = new Replay(this::open, () -> term() != 0);
@@ -149,6 +154,9 @@ public final class MemoryReplica implements Replica {
     @Override
     public void catchUp() {
         // All nodes share one store.
+        if (term != 0 && !isDeposed) {
+            lagging = null;
+        }
     }
 
     @Override
@@ -170,8 +178,25 @@ public final class MemoryReplica implements Replica {
         }
         if (recency.mode() == Recency.Mode.STRICT) {
             proofs.incrementAndGet();
+            learn();
         }
-        return store.openReadView();
+        return open();
+    }
+
+    /// From now on snapshots here lack what is committed, until a strict read.
+    ///
+    /// @param isDeposed whether this node goes on believing that it leads until then
+    public void lag(boolean isDeposed) {
+        this.isDeposed = isDeposed;
+        lagging = new SharedView(store.openReadView());
+    }
+
+    private void learn() {
+        lagging = null;
+        if (isDeposed) {
+            isDeposed = false;
+            term = 0;
+        }
     }
 
     /// How many views had to contain everything that was acknowledged.
@@ -191,7 +216,8 @@ public final class MemoryReplica implements Replica {
 
     @Override
     public ReadView open() {
-        return store.openReadView();
+        var old = lagging;
+        return old == null ? store.openReadView() : Objects.requireNonNull(old.join());
     }
 
     @Override
@@ -315,6 +341,7 @@ public final class MemoryReplica implements Replica {
     }
 
     private Answer commitNow(Effects effects) {
+        learn();
         var verdict = (Verdict) new Verdict.Done(1, true);
         for (var command : Proposals.of(effects, store.position().revision(), this::newId)) {
             verdict = apply(command);

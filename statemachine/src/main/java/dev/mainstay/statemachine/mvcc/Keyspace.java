@@ -20,6 +20,9 @@ public final class Keyspace {
     private static final byte EPOCH = 'E';
     private static final byte NAME = 'N';
 
+    /// Written with each change of the catalog.
+    public static final Key CATALOG_EPOCH = Key.copyOf(CATALOG, EPOCH);
+
     public static final KeyRange ALL_CATALOG =
             new KeyRange(Key.copyOf(CATALOG), Key.copyOf((byte) (CATALOG + 1)));
 

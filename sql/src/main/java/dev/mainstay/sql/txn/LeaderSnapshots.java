@@ -1,0 +1,110 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Replica.Effects;
+import dev.mainstay.statemachine.mvcc.Keyspace;
+import org.jspecify.annotations.Nullable;
+
+/// Spares a plain INSERT the round over the members that a strict read costs. Any thread.
+///
+/// A leader that has applied all that it knows to be committed has everything that was
+/// acknowledged, unless another node has been elected without its knowledge. So the statement
+/// assumes that its node leads, and the assumption is checked before anything can come of it. A
+/// commit that is applied in the same term proves it. In a later term it is enough that the catalog
+/// has not changed. An error is passed on only after a strict read.
+public final class LeaderSnapshots {
+
+    /// That this node led in `term` at the time `nanos`, with a state of this revision.
+    record Leadership(long term, long nanos, long revision) {}
+
+    private final Replica replica;
+
+    /// The latest that a majority has confirmed. Volatile: written by [#prove].
+    private volatile Leadership proven = new Leadership(0, 0, 0);
+
+    LeaderSnapshots(Replica replica) {
+        this.replica = replica;
+    }
+
+    /// Begins a statement with an unproven snapshot; false, with nothing done, if this node does
+    /// not lead.
+    public boolean beginStatement(Transaction transaction) {
+        long term = replica.term();
+        if (term == 0) {
+            return false;
+        }
+        var views = ((StoreTransaction) transaction).views;
+        if (views.assumed != null && views.assumed.term != term) {
+            checkCatalog(views.assumed);
+        }
+        long nanos = System.nanoTime();
+        replica.catchUp();
+        transaction.beginStatement(false);
+        views.assumed = new Leadership(term, nanos, views.seen().view().position().revision());
+        return true;
+    }
+
+    /// Has a majority confirm that this node leads, which settles all assumptions until now. Before
+    /// a switchover this keeps open transactions from failing because of later DDL.
+    public void prove() {
+        var now = new Leadership(replica.term(), System.nanoTime(), 0);
+        replica.open(Recency.STRICT).close();
+        if (now.term != 0 && replica.term() == now.term) {
+            proven = now;
+        }
+    }
+
+    /// For a statement of [#beginStatement] that has failed: throws 40001 if a stale snapshot may
+    /// be the cause, and 57P03 if nobody can tell.
+    public void checkError(Transaction transaction) {
+        var assumed = ((StoreTransaction) transaction).views.assumed;
+        if (assumed != null && !isProven(assumed)) {
+            replica.open(Recency.STRICT).close();
+            if (replica.term() != assumed.term) {
+                throw stale();
+            }
+        }
+    }
+
+    /// The effects of a commit, such that they take effect only if the assumption was harmless.
+    Effects guard(@Nullable Leadership assumed, Effects effects) {
+        if (assumed == null || effects.lockTerm() == assumed.term || isProven(assumed)) {
+            return effects;
+        }
+        if (effects.lockTerm() == 0 && replica.term() == assumed.term) {
+            return new Effects(
+                    effects.id(),
+                    effects.readAt(),
+                    assumed.term,
+                    effects.writes(),
+                    effects.expects(),
+                    effects.ranges());
+        }
+        checkCatalog(assumed);
+        return effects;
+    }
+
+    private boolean isProven(Leadership assumed) {
+        var known = proven;
+        return known.term == assumed.term && known.nanos - assumed.nanos > 0;
+    }
+
+    private void checkCatalog(Leadership assumed) {
+        if (!isProven(assumed)) {
+            replica.open(Recency.STRICT).close();
+            var epoch = replica.record(Keyspace.CATALOG_EPOCH.bytes());
+            if (Reliance.revision(epoch) > assumed.revision) {
+                throw stale();
+            }
+        }
+    }
+
+    private static SqlException stale() {
+        return new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access because another node leads now")
+                .withDetail("A statement may have missed what the new leader had committed.")
+                .withHint("The transaction might succeed if retried.");
+    }
+}

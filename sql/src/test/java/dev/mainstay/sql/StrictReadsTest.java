@@ -1,0 +1,205 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.StoreDatabase;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A statement sees what another node has acknowledged before it, although its own node lags.
+class StrictReadsTest {
+
+    private static final String SCHEMA =
+            """
+            create table t (v int); insert into t values (0);
+            create function value() returns int stable language plpgsql
+                as 'begin return (select v from t); end';
+            create function zero() returns int immutable language sql as 'select 0';
+            create domain low as int check (value <= value());
+            create type mood as enum ('sad');
+            create table plain (a int primary key, m mood); insert into plain values (7);
+            create table filled (a int default value());
+            create table checked (a int check (a <= value()));
+            create table typed (a low);
+            create table fired (a int); create table late (a int);
+            create function fill() returns trigger language plpgsql
+                as 'begin new.a := value(); return new; end';
+            create trigger f before insert on fired for each row execute function fill();
+            create function check_late() returns trigger language plpgsql
+                as 'begin assert value() = 0; return new; end';
+            create constraint trigger l after insert on late initially deferred
+                for each row execute function check_late();
+            create function now_value() returns int language plpgsql as 'begin return value(); end';
+            create procedure p(inout a int) language plpgsql as 'begin a := value(); end';
+            create sequence s; create role app; grant all on plain to app;
+            """;
+
+    private static final String SET = "update t set v = 1";
+
+    private final MemoryReplica here = new MemoryReplica();
+    private final MemoryReplica there = new MemoryReplica(here);
+    private final StoreDatabase database = here.newDatabase();
+    private final Sessions sessionsHere = sessions(here, database);
+    private final Sessions sessionsThere = sessions(there, there.newDatabase());
+    private final TextClient client = new TextClient();
+    private final Session session =
+            sessionsHere.open(new Login("postgres", true, "postgres"), client);
+    private final Session other =
+            sessionsThere.open(new Login("postgres", true, "postgres"), client);
+
+    /// @param before what the session does first
+    /// @param change what the leader commits while the session's node lags
+    /// @param answer how the answer to `statement` begins
+    record Case(String before, String change, String statement, String answer) {
+
+        Case(String change, String statement, String answer) {
+            this("", change, statement, answer);
+        }
+    }
+
+    static List<Case> cases() {
+        return List.of(
+                new Case(SET, "select value()", "1"),
+                new Case(SET, "values (value())", "1"),
+                new Case(SET, "select 1::low", "1"),
+                new Case(SET, "call p(0)", "1"),
+                new Case(SET, "do 'begin assert value() = 1; end'", "DO"),
+                new Case(SET, "insert into filled default values returning a", "1"),
+                new Case(SET, "insert into checked values (1)", "INSERT"),
+                new Case(SET, "insert into typed values (1)", "INSERT"),
+                new Case(SET, "insert into fired values (5) returning a", "1"),
+                new Case(SET, "insert into plain values ((select v from t)) returning a", "1"),
+                new Case(
+                        "prepare q as insert into t select v from t returning v",
+                        SET,
+                        "execute q",
+                        "1"),
+                new Case(
+                        "prepare q as insert into plain values ($1) returning a",
+                        SET,
+                        "execute q(value())",
+                        "1"),
+                new Case("begin; insert into late values (1)", SET, "commit", "! P0004"),
+                new Case("begin; declare c cursor for select now_value()", SET, "fetch c", "1"),
+                new Case(
+                        "create or replace function zero() returns int immutable language sql as"
+                                + " 'select 1'",
+                        "select zero()",
+                        "1"),
+                new Case("drop table filled", "select 'filled'::regclass", "! 42P01"),
+                new Case("create table fresh ()", "select to_regclass('fresh')", "fresh"),
+                new Case(
+                        "grant select on t to app",
+                        "select has_table_privilege('app', 't', 'select')",
+                        "t"),
+                new Case("alter type mood add value 'ok'", "select enum_last(null::mood)", "ok"),
+                new Case("alter sequence s restart 50", "select nextval('s')", "50"),
+                new Case("create role fresh", "set role fresh", "SET"),
+                new Case(
+                        "create type fresh as enum ()",
+                        "prepare q (fresh) as select $1",
+                        "PREPARE"),
+                new Case(
+                        "alter type mood rename value 'sad' to 'ok'",
+                        "insert into plain values (1, 'sad')",
+                        "! 22P02"),
+                new Case(
+                        "set role app",
+                        "revoke insert on plain from app",
+                        "insert into plain values (1)",
+                        "! 42501"));
+    }
+
+    private static Sessions sessions(MemoryReplica replica, StoreDatabase database) {
+        var engine = new SqlEngine(database);
+        replica.setCounting(engine::count);
+        return new Sessions(database, new CatalogStore(), engine, 0, 2);
+    }
+
+    @BeforeEach
+    void createSchema() {
+        assertThat(ask(SCHEMA)).doesNotContain("! ");
+    }
+
+    @AfterEach
+    void close() {
+        session.close();
+        other.close();
+        sessionsHere.close();
+        sessionsThere.close();
+    }
+
+    private String ask(String text) {
+        return client.ask(session, text);
+    }
+
+    private void changeThere(String text) {
+        assertThat(client.ask(other, text)).doesNotContain("! ");
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void throughAFollower(Case test) {
+        here.setStandby(true);
+        there.setStandby(false);
+        assertThat(ask(test.before)).doesNotContain("! ");
+        here.lag(false);
+        changeThere(test.change);
+
+        assertThat(ask(test.statement)).startsWith(test.answer);
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void onALeaderThatWasDeposedWithoutItsKnowledge(Case test) {
+        assertThat(ask(test.before)).doesNotContain("! ");
+        here.lag(true);
+        there.setStandby(false);
+        changeThere(test.change);
+
+        assertThat(ask(test.statement)).startsWith(test.answer);
+    }
+
+    @Test
+    void aPlainInsert_doesNotFail_becauseItsSnapshotWasStale() {
+        ask("begin; set local role app");
+        here.lag(true);
+        there.setStandby(false);
+        changeThere("grant insert on t to app");
+
+        assertThat(ask("insert into t values (1)")).startsWith("! 40001 ");
+    }
+
+    @Test
+    void aPlainInsert_outlivesASwitchoverAndLaterDdl() {
+        ask("begin; insert into plain values (1)");
+        database.leaderSnapshots().prove();
+        here.setStandby(true);
+        there.setStandby(false);
+        changeThere("create table fresh ()");
+
+        assertThat(ask("commit")).startsWith("COMMIT");
+    }
+
+    @Test
+    void constantsAndPlainInserts_costNoStrictRead() {
+        long before = here.proofs();
+
+        assertThat(ask("select 1, 'a'; select pg_is_in_recovery()")).doesNotContain("! ");
+        assertThat(ask("insert into plain values (1, 'sad'), (nextval('s') + 1, null) returning a"))
+                .startsWith("1");
+        assertThat(ask("insert into plain values (1) on conflict (a) do update set m = null"))
+                .startsWith("INSERT");
+
+        assertThat(here.proofs()).isEqualTo(before);
+    }
+}
