@@ -137,6 +137,10 @@ final class PgClient implements Client {
         }
         try {
             ErrorMessage.notice(out, notice, encoding);
+            // Outside a transaction block the statement may run again, while nothing has been sent.
+            if (session.state() == 'T') {
+                out.flush();
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
