@@ -49,20 +49,20 @@ final class Round {
         }
         for (int step = 0; step < STEPS && !hasEnded; step++) {
             int choice = dice.below(100);
-            if (choice < 4) {
+            if (choice < 5) {
                 transaction();
-            } else if (choice < 6) {
+            } else if (choice < 9) {
                 migration();
-            } else if (choice < 8) {
-                command("set " + Grammar.pick(dice, "setting"));
             } else if (choice < 11) {
+                command("set " + Grammar.pick(dice, "setting"));
+            } else if (choice < 18) {
                 view();
-            } else if (choice < 16) {
+            } else if (choice < 26) {
                 callInView();
-            } else if (choice < 45) {
+            } else if (choice < 50) {
                 call();
             } else {
-                query(List.of());
+                query();
             }
         }
         if (finding == null) {
@@ -72,9 +72,9 @@ final class Round {
         return Optional.of(finding.report(seed));
     }
 
-    private void query(List<Query> views) {
+    private void query() {
         var query =
-                new Selects(dice, tables.all(), views).query(List.of(), List.of(), dice.below(3));
+                new Selects(dice, tables.all(), List.of()).query(List.of(), List.of(), dice.below(3));
         var statement =
                 new Statement(
                         query.sql(),
@@ -111,33 +111,29 @@ final class Round {
                         .filter(i -> call.contains(columns.get(i).sql()))
                         .mapToObj(i -> values.get(i).sql() + " as o" + i + "_")
                         .toList();
-        compare(
-                new Statement(
-                        "select %s as o0 from (select %s offset 0) s"
-                                .formatted(call, String.join(", ", used)),
-                        Kind.CALL,
-                        false));
+        var row = "select " + String.join(", ", used);
+var sql = used.isEmpty() || dice.percent(80) ? "select %s as o0 from (%s offset 0) s".formatted(call, row)
+: ("create function f() returns text language plpgsql as $f$ declare s record;" + " begin %s into s; return (%s)::text; end $f$; select f(); drop function f").formatted(row, call);
+compare(new Statement(sql, Kind.CALL, false));
     }
 
-    private void view() {
-        var small = tables.all().stream().filter(table -> table.rows < 100).toList();
-        var query = new Selects(dice, small, List.of()).query(List.of(), List.of(), dice.below(2));
-        var name = dice.name("v");
-        if (command("create view " + name + " as " + query.sql())) {
-            compare(new Statement("select * from " + name, Kind.QUERY, false));
-            query(List.of(new Query(name, query.types(), false)));
-            command("drop view " + name);
-        }
-    }
+/// Mainstay stores a view as text, so a query through a view tests how that text is written.
+private void view() {
+var small = tables.all().stream().filter(table -> table.rows < 100).toList();
+var body = new Selects(dice, small, List.of()).query(List.of(), List.of(), dice.below(3));
+var view = new Query("v", body.types(), false);
+var query = dice.percent(70) ? "select * from v" : new Selects(dice, small, List.of(view)).query(List.of(), List.of(), 0).sql();
+compare(throughView(body.sql(), query, Kind.QUERY));
+}
 
-    /// A view stores its query as text, so this compares what is read back from that text.
-    private void callInView() {
-        var name = dice.name("v");
-        var call = new Expressions(dice, List.of()).fallible();
-        if (command("create view %s as select (%s)::text as o0".formatted(name, call))) {
-            compare(new Statement("select * from " + name, Kind.CALL, false));
-        }
-    }
+private void callInView() {
+var call = new Expressions(dice, List.of()).fallible();
+compare(throughView("select (" + call + ")::text as o0", "select * from v", Kind.CALL));
+}
+
+private static Statement throughView(String body, String query, Kind kind) {
+return new Statement("create view v as " + body + "; " + query + "; drop view v", kind, false);
+}
 
     private void migration() {
         var table = dice.pick(tables.all());
@@ -155,7 +151,7 @@ final class Round {
                             Kind.WRITE,
                             dice.percent(30)));
             compareRows(table);
-            query(List.of());
+            query();
         }
         command(dice.percent(75) ? "commit" : "rollback");
         tables.all().forEach(this::compareRows);

@@ -126,7 +126,7 @@ final class Servers implements AutoCloseable {
             lines.sort(null);
         }
         // PostgreSQL reports the type modifier of an expression as its planner has simplified it.
-        boolean hasModifiers = statement.text().startsWith("select * ");
+        boolean hasModifiers = statement.text().matches("(?s)(.*; )?select \\* from .*");
         var columns =
                 answer.columns().stream()
                         .map(column ->

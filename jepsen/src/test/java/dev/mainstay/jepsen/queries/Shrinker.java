@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class Shrinker {
 
     private static final int SHOWN_LINES = 8;
-    private static final Pattern RELATION = Pattern.compile("\\b[tv]\\d+\\b");
+    private static final Pattern RELATION = Pattern.compile("\\bt\\d+\\b");
 
     private final Servers servers;
     private final long deadline;
@@ -58,7 +58,7 @@ final class Shrinker {
         simplify(simpler -> replay(setup, simpler));
     }
 
-    /// Whether a step names only tables and views that the statement names too.
+    /// Whether a step names only tables that the statement names too.
     private boolean isRelated(Statement step) {
         var sql = Marks.literal(statement.text());
         return RELATION.matcher(step.text()).results().allMatch(name -> sql.contains(name.group()));

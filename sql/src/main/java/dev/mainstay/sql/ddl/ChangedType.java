@@ -223,7 +223,16 @@ final class ChangedType {
                 .expression(text.expression(), relation);
     }
 
-    private Index again(Index index, int column, Relation relation) {
+    /// A class that was chosen, such as `text_pattern_ops`, stays and must accept the new type.
+private int operatorClass(Part part, int type) {
+if (type == part.type()) {
+return part.operatorClass();
+}
+return part.operatorClass() == OperatorClasses.of(part.type(), ddl.view())
+? OperatorClasses.of(type, ddl.view()) : OperatorClasses.checked(part.operatorClass(), type, ddl.view());
+}
+
+private Index again(Index index, int column, Relation relation) {
         var parts = new ArrayList<Part>();
         for (var part : index.parts()) {
             var expression = part.expression();
@@ -236,11 +245,12 @@ final class ChangedType {
                                 now.type(),
                                 part.isDescending(),
                                 part.areNullsFirst(),
-                                OperatorClasses.of(now.type(), ddl.view()),
+                                operatorClass(part, now.type()),
                                 now.collation()));
             } else if (expression != null) {
                 var key = new StoredTexts(ddl).again(expression, relation, ExpressionPlace.INDEX);
-                int type = key.expression().type();
+                CreateIndex.requireImmutable(key, "index expression");
+int type = key.expression().type();
                 parts.add(
                         new Part(
                                 0,
@@ -248,7 +258,7 @@ final class ChangedType {
                                 type,
                                 part.isDescending(),
                                 part.areNullsFirst(),
-                                OperatorClasses.of(type, ddl.view()),
+                                operatorClass(part, type),
                                 part.collation()));
             } else {
                 parts.add(part);
@@ -256,11 +266,9 @@ final class ChangedType {
         }
         var predicate = index.predicate();
         if (predicate != null) {
-            predicate =
-                    reworded(
-                            new StoredTexts(ddl)
-                                    .again(predicate, relation, ExpressionPlace.INDEX_PREDICATE),
-                            relation);
+            var condition = new StoredTexts(ddl).again(predicate, relation, ExpressionPlace.INDEX_PREDICATE);
+CreateIndex.requireImmutable(condition, "index predicate");
+predicate = reworded(condition, relation);
         }
         var changed = new IndexDraft(index);
         changed.parts = parts;

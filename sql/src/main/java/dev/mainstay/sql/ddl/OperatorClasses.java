@@ -1,5 +1,8 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.function.Casts;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -19,10 +22,13 @@ final class OperatorClasses {
     private static final Map<Integer, Integer> DEFAULTS = new HashMap<>();
     private static final Map<String, Integer> NAMES = new HashMap<>();
 
-    static {
+    private static final Map<Integer, Seed.Row> ROWS = new HashMap<>();
+
+static {
         for (var row : Seed.of("pg_opclass").rows()) {
             if (row.oid("opcmethod") == BTREE) {
                 NAMES.put(row.text("opcname"), row.oid("oid"));
+ROWS.put(row.oid("oid"), row);
                 if (row.isTrue("opcdefault")) {
                     DEFAULTS.put(row.oid("opcintype"), row.oid("oid"));
                 }
@@ -34,10 +40,7 @@ final class OperatorClasses {
 
     /// The one that a type has by itself; 42704 if it has none, as json.
     static int of(int oid, CatalogView catalog) {
-        var type = catalog.type(oid);
-        while (type != null && type.kind() == 'd') {
-            type = catalog.type(type.base());
-        }
+        var type = base(oid, catalog);
         if (type != null) {
             var found = DEFAULTS.get(ordered(type));
             if (found != null) {
@@ -55,7 +58,24 @@ final class OperatorClasses {
                                 + " operator class for the data type.");
     }
 
-    /// The type whose operators order this one.
+    private static @Nullable PgType base(int oid, CatalogView catalog) {
+var type = catalog.type(oid);
+return type != null && type.kind() == 'd' ? base(type.base(), catalog) : type;
+}
+
+/// Returns the class if it can order the type; 42804 otherwise.
+static int checked(int operatorClass, int oid, CatalogView catalog) {
+var row = Objects.requireNonNull(ROWS.get(operatorClass));
+var type = Objects.requireNonNull(base(oid, catalog));
+int input = row.oid("opcintype");
+var cast = Casts.of(type.oid(), input);
+if (type.oid() == input || ordered(type) == input || (cast != null && cast.method() == 'b' && cast.context() == 'i')) {
+return operatorClass;
+}
+throw new SqlException(SqlState.DATATYPE_MISMATCH, "operator class \"%s\" does not accept data type %s".formatted(row.text("opcname"), TypeNames.format(type)));
+}
+
+/// The type whose operators order this one.
     private static int ordered(PgType type) {
         if (type.isArray()) {
             return Oids.ANYARRAY;

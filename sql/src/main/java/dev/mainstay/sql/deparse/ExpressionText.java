@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import java.util.Locale;
@@ -51,7 +52,12 @@ final class ExpressionText {
                     out.add("::" + out.names.type(e.type(), -1));
                 }
             }
-            case Expr.Row e -> row(out, e.fields());
+            case Expr.Row e -> {
+row(out, e.fields());
+if (e.type() != Oids.RECORD && (showsImplicit || out.layout.isExact())) {
+out.add("::" + out.names.type(e.type(), -1));
+}
+}
             case Expr.Subscript e -> subscript(out, e, showsImplicit);
             case Expr.Field e -> field(out, e);
             case Expr.SqlValue e -> {

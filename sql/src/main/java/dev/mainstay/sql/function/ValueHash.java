@@ -53,7 +53,7 @@ record ValueHash(@Nullable Long seed) {
             case EnumValue label -> number(label.oid());
             case Inet inet -> inet(inet);
             case PgArray array -> array(array);
-            case PgRecord row -> row(row);
+            case PgRecord row -> row(row.withoutDropped());
             case TimeTz time -> big(time.micros()) ^ number(time.secondsWest());
             case Interval interval -> big(length(interval));
             case Json json when seed == null -> JsonHash.of(json);

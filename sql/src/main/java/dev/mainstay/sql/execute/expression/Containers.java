@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.type.RecordCodec;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -102,8 +103,9 @@ final class Containers {
     }
 
     private static Evaluator row(Expr.Row row, Compiler compiler) {
-        var fields = compiler.compile(row.fields());
-        var plain = List.copyOf(Calls.types(row.fields(), compiler));
+        var parts = withDroppedFields(row, compiler);
+var fields = compiler.compile(parts);
+var plain = List.copyOf(Calls.types(parts, compiler));
         boolean isNamed = row.names().size() == plain.size();
         var types = isNamed ? NamedTypes.of(row.names(), plain) : plain;
         int type = row.type();
@@ -116,7 +118,20 @@ final class Containers {
         };
     }
 
-    private static Evaluator field(Expr.Field field, Compiler compiler) {
+    /// Stored rows keep the values of dropped columns. No row value may show them, whoever built it.
+private static List<Expr> withDroppedFields(Expr.Row row, Compiler compiler) {
+var parts = new ArrayList<>(row.fields());
+if (compiler.type(row.type()).codec() instanceof RecordCodec(_, var declared) && declared.size() == parts.size()) {
+for (int i = 0; i < parts.size(); i++) {
+if (declared.get(i).type().oid() == Oids.VOID) {
+parts.set(i, new Expr.Const(Oids.VOID, -1, null, 0));
+}
+}
+}
+return parts;
+}
+
+private static Evaluator field(Expr.Field field, Compiler compiler) {
         var row = compiler.compile(field.row());
         int place = field.attribute() - 1;
         // A value may be older than the last column of its table.

@@ -94,7 +94,7 @@ final class Logic {
         if (!(row instanceof PgRecord fields)) {
             return (row == null) != isNot;
         }
-        for (var field : fields.fields()) {
+        for (var field : fields.withoutDropped().fields()) {
             if ((field == null) == isNot) {
                 return false;
             }

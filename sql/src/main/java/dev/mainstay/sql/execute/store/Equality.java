@@ -153,8 +153,7 @@ public interface Equality {
                                 && Arrays.equals(x.lowerBounds(), y.lowerBounds())
                                 && areEqual(x.elementType(), x.elements(), y.elements());
                     }
-                    if (a instanceof PgRecord x && b instanceof PgRecord y) {
-                        return areEqual(x, y);
+                    if (a instanceof PgRecord x && b instanceof PgRecord y) { return areEqual(x.withoutDropped(), y.withoutDropped());
                     }
                     return a.equals(b);
                 }
@@ -169,7 +168,7 @@ public interface Equality {
                             }
                             yield hash;
                         }
-                        case PgRecord row -> {
+                        case PgRecord whole -> { var row = whole.withoutDropped();
                             int hash = 1;
                             for (int i = 0; i < row.fields().length; i++) {
                                 hash = 31 * hash + hashOf(row.types().get(i), row.fields()[i]);
