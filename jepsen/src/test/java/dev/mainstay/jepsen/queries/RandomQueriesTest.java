@@ -31,13 +31,13 @@ class RandomQueriesTest {
 
     @Test
     void fixedSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(1, 12, 20);
+        run(1, 12, 15);
     }
 
     @Test
     @Tag("long")
     void randomSeeds_getTheAnswersOfPostgres() throws IOException {
-        run(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 600);
+        run(ThreadLocalRandom.current().nextLong(1L << 40), Integer.MAX_VALUE, 1800);
     }
 
     private static void run(long seed, int rounds, int seconds) throws IOException {

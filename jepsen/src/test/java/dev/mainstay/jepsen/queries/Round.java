@@ -74,7 +74,8 @@ final class Round {
 
     private void query() {
         var query =
-                new Selects(dice, tables.all(), List.of()).query(List.of(), List.of(), dice.below(3));
+                new Selects(dice, tables.all(), List.of())
+                        .query(List.of(), List.of(), dice.below(3));
         var statement =
                 new Statement(
                         query.sql(),
@@ -112,28 +113,39 @@ final class Round {
                         .mapToObj(i -> values.get(i).sql() + " as o" + i + "_")
                         .toList();
         var row = "select " + String.join(", ", used);
-var sql = used.isEmpty() || dice.percent(80) ? "select %s as o0 from (%s offset 0) s".formatted(call, row)
-: ("create function f() returns text language plpgsql as $f$ declare s record;" + " begin %s into s; return (%s)::text; end $f$; select f(); drop function f").formatted(row, call);
-compare(new Statement(sql, Kind.CALL, false));
+        var sql =
+                used.isEmpty() || dice.percent(80)
+                        ? "select %s as o0 from (%s offset 0) s".formatted(call, row)
+                        : ("create function f() returns text language plpgsql as $f$ declare s"
+                               + " record; begin %s into s; return (%s)::text; end $f$; select f();"
+                               + " drop function f")
+                                .formatted(row, call);
+        compare(new Statement(sql, Kind.CALL, false));
     }
 
-/// Mainstay stores a view as text, so a query through a view tests how that text is written.
-private void view() {
-var small = tables.all().stream().filter(table -> table.rows < 100).toList();
-var body = new Selects(dice, small, List.of()).query(List.of(), List.of(), dice.below(3));
-var view = new Query("v", body.types(), false);
-var query = dice.percent(70) ? "select * from v" : new Selects(dice, small, List.of(view)).query(List.of(), List.of(), 0).sql();
-compare(throughView(body.sql(), query, Kind.QUERY));
-}
+    /// Mainstay stores a view as text, so a query through a view tests how that text is written.
+    private void view() {
+        var small = tables.all().stream().filter(table -> table.rows < 100).toList();
+        var body = new Selects(dice, small, List.of()).query(List.of(), List.of(), dice.below(3));
+        var view = new Query("v", body.types(), false);
+        var query =
+                dice.percent(70)
+                        ? "select * from v"
+                        : new Selects(dice, small, List.of(view))
+                                .query(List.of(), List.of(), 0)
+                                .sql();
+        compare(throughView(body.sql(), query, Kind.QUERY));
+    }
 
-private void callInView() {
-var call = new Expressions(dice, List.of()).fallible();
-compare(throughView("select (" + call + ")::text as o0", "select * from v", Kind.CALL));
-}
+    private void callInView() {
+        var call = new Expressions(dice, List.of()).fallible();
+        compare(throughView("select (" + call + ")::text as o0", "select * from v", Kind.CALL));
+    }
 
-private static Statement throughView(String body, String query, Kind kind) {
-return new Statement("create view v as " + body + "; " + query + "; drop view v", kind, false);
-}
+    private static Statement throughView(String body, String query, Kind kind) {
+        return new Statement(
+                "create view v as " + body + "; " + query + "; drop view v", kind, false);
+    }
 
     private void migration() {
         var table = dice.pick(tables.all());

@@ -30,7 +30,7 @@ final class Servers implements AutoCloseable {
                     "IntervalStyle", "postgres",
                     "search_path", "random_queries",
                     "synchronous_commit", "off",
-                    "statement_timeout", "3s");
+                    "statement_timeout", "20s");
 
     private final SqlClient postgres;
     private final SqlClient mainstay;

@@ -162,52 +162,63 @@ final class Tables {
                                                             Grammar.value(dice, column.type()))));
             case 5, 6 -> command.run("analyze " + table.name);
             case 7 -> generate(table);
-case 8 -> constrain(table);
-case 9 -> {
-var renamed = new Column(dice.name("@.c") + "_", column.type());
-if (command.run(alter + " rename " + name + " to " + renamed.of("").sql())) {
-table.columns.set(table.columns.indexOf(column), renamed);
-table.forgetIndexes(column);
-}
-}
-default -> index(table);
+            case 8 -> constrain(table);
+            case 9 -> {
+                var renamed = new Column(dice.name("@.c") + "_", column.type());
+                if (command.run(alter + " rename " + name + " to " + renamed.of("").sql())) {
+                    table.columns.set(table.columns.indexOf(column), renamed);
+                    table.forgetIndexes(column);
+                }
+            }
+            default -> index(table);
         }
     }
 
     /// Adds a column that is computed from others, or from constants. Only `select *` reads it.
-private void generate(Table table) {
-var type = dice.pick(table.columns).type();
-var add = "alter table %s add %s %s ".formatted(table.name, dice.name("g"), type.declaration(dice));
-if (dice.percent(60)) {
-var value = new Expressions(dice, table.columnsAs("")).of(type, 2);
-command.run(add + "generated always as (" + value + ") stored");
-} else {
-command.run(add + "default (" + new Expressions(dice, List.of()).of(type, 2) + ")");
-}
-}
+    private void generate(Table table) {
+        var type = dice.pick(table.columns).type();
+        var add =
+                "alter table %s add %s %s "
+                        .formatted(table.name, dice.name("g"), type.declaration(dice));
+        if (dice.percent(60)) {
+            var value = new Expressions(dice, table.columnsAs("")).of(type, 2);
+            command.run(add + "generated always as (" + value + ") stored");
+        } else {
+            command.run(add + "default (" + new Expressions(dice, List.of()).of(type, 2) + ")");
+        }
+    }
 
-private void constrain(Table table) {
-var alter = "alter table " + table.name;
-var key = keys(table, 2, true);
-switch (dice.below(4)) {
-case 0 -> {
-var check = new Expressions(dice, table.columnsAs("")).predicate(1);
-command.run(alter + " add check (" + check + " or id % 3 > 0)" + dice.oneOf("", " not valid"));
-}
-case 1 -> {
-if (command.run(alter + " drop constraint " + table.name + "_pkey")) {
-table.indexes.clear();
-}
-}
-default -> {
-if (command.run(alter + dice.oneOf(" add primary key (", " add unique (") + names(key) + ")")) {
-table.indexes.add(new Table.Index(key, "", true));
-}
-}
-}
-}
+    private void constrain(Table table) {
+        var alter = "alter table " + table.name;
+        var key = keys(table, 2, true);
+        switch (dice.below(4)) {
+            case 0 -> {
+                var check = new Expressions(dice, table.columnsAs("")).predicate(1);
+                command.run(
+                        alter
+                                + " add check ("
+                                + check
+                                + " or id % 3 > 0)"
+                                + dice.oneOf("", " not valid"));
+            }
+            case 1 -> {
+                if (command.run(alter + " drop constraint " + table.name + "_pkey")) {
+                    table.indexes.clear();
+                }
+            }
+            default -> {
+                if (command.run(
+                        alter
+                                + dice.oneOf(" add primary key (", " add unique (")
+                                + names(key)
+                                + ")")) {
+                    table.indexes.add(new Table.Index(key, "", true));
+                }
+            }
+        }
+    }
 
-private void changeType(Table table, Column column) {
+    private void changeType(Table table, Column column) {
         var type = dice.percent(15) ? SqlType.TEXT : dice.pick(column.type().comparable());
         var declaration = type.declaration(dice);
         var name = column.of("").sql();

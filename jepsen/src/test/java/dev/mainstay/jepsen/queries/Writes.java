@@ -39,9 +39,10 @@ final class Writes {
         }
         var outputs = dice.times(2, new Expressions(dice, target.columns())::any);
         if (dice.percent(25)) {
-outputs.add(new Column(Grammar.pick(dice, "whole row").replace("‹›", "x"), SqlType.TEXT));
-}
-var returning = sql + " returning " + Query.list(outputs);
+            outputs.add(
+                    new Column(Grammar.pick(dice, "whole row").replace("‹›", "x"), SqlType.TEXT));
+        }
+        var returning = sql + " returning " + Query.list(outputs);
         return dice.percent(80)
                 ? returning
                 : "with changed as (%s) select *, (select count(*) from %s) from changed"

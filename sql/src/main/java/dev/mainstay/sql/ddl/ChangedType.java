@@ -224,15 +224,16 @@ final class ChangedType {
     }
 
     /// A class that was chosen, such as `text_pattern_ops`, stays and must accept the new type.
-private int operatorClass(Part part, int type) {
-if (type == part.type()) {
-return part.operatorClass();
-}
-return part.operatorClass() == OperatorClasses.of(part.type(), ddl.view())
-? OperatorClasses.of(type, ddl.view()) : OperatorClasses.checked(part.operatorClass(), type, ddl.view());
-}
+    private int operatorClass(Part part, int type) {
+        if (type == part.type()) {
+            return part.operatorClass();
+        }
+        return part.operatorClass() == OperatorClasses.of(part.type(), ddl.view())
+                ? OperatorClasses.of(type, ddl.view())
+                : OperatorClasses.checked(part.operatorClass(), type, ddl.view());
+    }
 
-private Index again(Index index, int column, Relation relation) {
+    private Index again(Index index, int column, Relation relation) {
         var parts = new ArrayList<Part>();
         for (var part : index.parts()) {
             var expression = part.expression();
@@ -250,7 +251,7 @@ private Index again(Index index, int column, Relation relation) {
             } else if (expression != null) {
                 var key = new StoredTexts(ddl).again(expression, relation, ExpressionPlace.INDEX);
                 CreateIndex.requireImmutable(key, "index expression");
-int type = key.expression().type();
+                int type = key.expression().type();
                 parts.add(
                         new Part(
                                 0,
@@ -266,9 +267,11 @@ int type = key.expression().type();
         }
         var predicate = index.predicate();
         if (predicate != null) {
-            var condition = new StoredTexts(ddl).again(predicate, relation, ExpressionPlace.INDEX_PREDICATE);
-CreateIndex.requireImmutable(condition, "index predicate");
-predicate = reworded(condition, relation);
+            var condition =
+                    new StoredTexts(ddl)
+                            .again(predicate, relation, ExpressionPlace.INDEX_PREDICATE);
+            CreateIndex.requireImmutable(condition, "index predicate");
+            predicate = reworded(condition, relation);
         }
         var changed = new IndexDraft(index);
         changed.parts = parts;

@@ -150,7 +150,8 @@ final class CreateIndex {
         int operatorClass =
                 element.opclass().isEmpty()
                         ? OperatorClasses.of(type, ddl.view())
-                        : OperatorClasses.checked(OperatorClasses.named(element.opclass()), type, ddl.view());
+                        : OperatorClasses.checked(
+                                OperatorClasses.named(element.opclass()), type, ddl.view());
         return new Part(column, text, type, isDescending, areNullsFirst, operatorClass, collation);
     }
 
@@ -181,14 +182,15 @@ final class CreateIndex {
     }
 
     private void checkImmutable(StoredTexts.Stored text, String what) {
-requireImmutable(text, what);
-checkConstants(text.expression());
-}
+        requireImmutable(text, what);
+        checkConstants(text.expression());
+    }
 
-static void requireImmutable(StoredTexts.Stored text, String what) {
+    static void requireImmutable(StoredTexts.Stored text, String what) {
         if (!text.isImmutable()) {
             throw new SqlException(
                     SqlState.INVALID_OBJECT_DEFINITION,
-                    "functions in " + what + " must be marked IMMUTABLE"); }
+                    "functions in " + what + " must be marked IMMUTABLE");
+        }
     }
 }

@@ -1,11 +1,9 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.function.Casts;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Casts;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -13,6 +11,8 @@ import dev.mainstay.sql.type.TypeNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The btree operator classes: how an index orders a type.
 final class OperatorClasses {
@@ -24,11 +24,11 @@ final class OperatorClasses {
 
     private static final Map<Integer, Seed.Row> ROWS = new HashMap<>();
 
-static {
+    static {
         for (var row : Seed.of("pg_opclass").rows()) {
             if (row.oid("opcmethod") == BTREE) {
                 NAMES.put(row.text("opcname"), row.oid("oid"));
-ROWS.put(row.oid("oid"), row);
+                ROWS.put(row.oid("oid"), row);
                 if (row.isTrue("opcdefault")) {
                     DEFAULTS.put(row.oid("opcintype"), row.oid("oid"));
                 }
@@ -59,23 +59,28 @@ ROWS.put(row.oid("oid"), row);
     }
 
     private static @Nullable PgType base(int oid, CatalogView catalog) {
-var type = catalog.type(oid);
-return type != null && type.kind() == 'd' ? base(type.base(), catalog) : type;
-}
+        var type = catalog.type(oid);
+        return type != null && type.kind() == 'd' ? base(type.base(), catalog) : type;
+    }
 
-/// Returns the class if it can order the type; 42804 otherwise.
-static int checked(int operatorClass, int oid, CatalogView catalog) {
-var row = Objects.requireNonNull(ROWS.get(operatorClass));
-var type = Objects.requireNonNull(base(oid, catalog));
-int input = row.oid("opcintype");
-var cast = Casts.of(type.oid(), input);
-if (type.oid() == input || ordered(type) == input || (cast != null && cast.method() == 'b' && cast.context() == 'i')) {
-return operatorClass;
-}
-throw new SqlException(SqlState.DATATYPE_MISMATCH, "operator class \"%s\" does not accept data type %s".formatted(row.text("opcname"), TypeNames.format(type)));
-}
+    /// Returns the class if it can order the type; 42804 otherwise.
+    static int checked(int operatorClass, int oid, CatalogView catalog) {
+        var row = Objects.requireNonNull(ROWS.get(operatorClass));
+        var type = Objects.requireNonNull(base(oid, catalog));
+        int input = row.oid("opcintype");
+        var cast = Casts.of(type.oid(), input);
+        if (type.oid() == input
+                || ordered(type) == input
+                || (cast != null && cast.method() == 'b' && cast.context() == 'i')) {
+            return operatorClass;
+        }
+        throw new SqlException(
+                SqlState.DATATYPE_MISMATCH,
+                "operator class \"%s\" does not accept data type %s"
+                        .formatted(row.text("opcname"), TypeNames.format(type)));
+    }
 
-/// The type whose operators order this one.
+    /// The type whose operators order this one.
     private static int ordered(PgType type) {
         if (type.isArray()) {
             return Oids.ANYARRAY;

@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.function.Procedures;
 import dev.mainstay.sql.function.Routines;
 import dev.mainstay.sql.query.Expr;
@@ -61,7 +62,15 @@ final class StoredTexts {
                                     function(part) != 0
                                             && volatility(function(part)) != 'i'
                                             && !isFixedText(part))
+                    && !ExprTree.contains(expression, this::isStableRowComparison)
                     && !ExprTree.contains(expression, part -> part instanceof Expr.SqlValue);
+        }
+
+        private boolean isStableRowComparison(Expr part) {
+            return part instanceof Expr.RowCompare rows
+                    && rows.operators().stream()
+                            .anyMatch(operator ->
+                                    volatility(Operators.get(operator).function()) != 'i');
         }
 
         /// Whether it is `text || value` with a value whose text depends on no setting: the

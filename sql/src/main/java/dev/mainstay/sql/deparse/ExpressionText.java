@@ -1,8 +1,8 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -53,11 +53,11 @@ final class ExpressionText {
                 }
             }
             case Expr.Row e -> {
-row(out, e.fields());
-if (e.type() != Oids.RECORD && (showsImplicit || out.layout.isExact())) {
-out.add("::" + out.names.type(e.type(), -1));
-}
-}
+                row(out, e.fields());
+                if (e.type() != Oids.RECORD && (showsImplicit || out.layout.isExact())) {
+                    out.add("::" + out.names.type(e.type(), -1));
+                }
+            }
             case Expr.Subscript e -> subscript(out, e, showsImplicit);
             case Expr.Field e -> field(out, e);
             case Expr.SqlValue e -> {

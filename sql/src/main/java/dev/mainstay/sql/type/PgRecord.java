@@ -19,29 +19,29 @@ public record PgRecord(int typeOid, List<PgType> types, @Nullable Object[] field
         return types.get(field).oid() == Oids.VOID;
     }
 
-    /// Returns the row as SQL sees it, for comparing, hashing and testing for NULL. The positions of
-/// its fields are no longer those of the type's columns.
-public PgRecord withoutDropped() {
-int first = 0;
-while (first < fields.length && !isDropped(first)) {
-first++;
-}
-if (first == fields.length) {
-return this;
-}
-var keptTypes = new ArrayList<PgType>();
-var kept = new ArrayList<@Nullable Object>();
-for (int i = 0; i < fields.length; i++) {
-if (!isDropped(i)) {
-keptTypes.add(types.get(i));
-kept.add(fields[i]);
-}
-}
-return new PgRecord(typeOid, keptTypes, kept.toArray());
-}
+    /// Returns the row as SQL sees it, for comparing, hashing and testing for NULL. The positions
+    /// of its fields are no longer those of the type's columns.
+    public PgRecord withoutDropped() {
+        int first = 0;
+        while (first < fields.length && !isDropped(first)) {
+            first++;
+        }
+        if (first == fields.length) {
+            return this;
+        }
+        var keptTypes = new ArrayList<PgType>();
+        var kept = new ArrayList<@Nullable Object>();
+        for (int i = 0; i < fields.length; i++) {
+            if (!isDropped(i)) {
+                keptTypes.add(types.get(i));
+                kept.add(fields[i]);
+            }
+        }
+        return new PgRecord(typeOid, keptTypes, kept.toArray());
+    }
 
-@Override
-public boolean equals(@Nullable Object other) {
+    @Override
+    public boolean equals(@Nullable Object other) {
         return other instanceof PgRecord r
                 && typeOid == r.typeOid
                 && Arrays.equals(fields, r.fields);

@@ -148,7 +148,8 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
     /// By the fields in their order. NULL sorts last.
     @Override
     public int compare(Object a, Object b) {
-        var left = ((PgRecord) a).withoutDropped(); var right = ((PgRecord) b).withoutDropped();
+        var left = ((PgRecord) a).withoutDropped();
+        var right = ((PgRecord) b).withoutDropped();
         int end = Math.min(left.fields().length, right.fields().length);
         for (int i = 0; i < end; i++) {
             var type = left.types().get(i);
@@ -179,7 +180,8 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
 
     @Override
     public int hash(Object value) {
-        var row = ((PgRecord) value).withoutDropped(); int hash = 1;
+        var row = ((PgRecord) value).withoutDropped();
+        int hash = 1;
         for (int i = 0; i < row.fields().length; i++) {
             var field = row.fields()[i];
             hash = 31 * hash + (field == null ? 0 : row.types().get(i).codec().hash(field));

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.type.RecordCodec;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -10,6 +9,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.RecordCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -104,8 +104,8 @@ final class Containers {
 
     private static Evaluator row(Expr.Row row, Compiler compiler) {
         var parts = withDroppedFields(row, compiler);
-var fields = compiler.compile(parts);
-var plain = List.copyOf(Calls.types(parts, compiler));
+        var fields = compiler.compile(parts);
+        var plain = List.copyOf(Calls.types(parts, compiler));
         boolean isNamed = row.names().size() == plain.size();
         var types = isNamed ? NamedTypes.of(row.names(), plain) : plain;
         int type = row.type();
@@ -118,20 +118,22 @@ var plain = List.copyOf(Calls.types(parts, compiler));
         };
     }
 
-    /// Stored rows keep the values of dropped columns. No row value may show them, whoever built it.
-private static List<Expr> withDroppedFields(Expr.Row row, Compiler compiler) {
-var parts = new ArrayList<>(row.fields());
-if (compiler.type(row.type()).codec() instanceof RecordCodec(_, var declared) && declared.size() == parts.size()) {
-for (int i = 0; i < parts.size(); i++) {
-if (declared.get(i).type().oid() == Oids.VOID) {
-parts.set(i, new Expr.Const(Oids.VOID, -1, null, 0));
-}
-}
-}
-return parts;
-}
+    /// Stored rows keep the values of dropped columns. No row value may show them, whoever built
+    /// it.
+    private static List<Expr> withDroppedFields(Expr.Row row, Compiler compiler) {
+        var parts = new ArrayList<>(row.fields());
+        if (compiler.type(row.type()).codec() instanceof RecordCodec(_, var declared)
+                && declared.size() == parts.size()) {
+            for (int i = 0; i < parts.size(); i++) {
+                if (declared.get(i).type().oid() == Oids.VOID) {
+                    parts.set(i, new Expr.Const(Oids.VOID, -1, null, 0));
+                }
+            }
+        }
+        return parts;
+    }
 
-private static Evaluator field(Expr.Field field, Compiler compiler) {
+    private static Evaluator field(Expr.Field field, Compiler compiler) {
         var row = compiler.compile(field.row());
         int place = field.attribute() - 1;
         // A value may be older than the last column of its table.

@@ -153,7 +153,8 @@ public interface Equality {
                                 && Arrays.equals(x.lowerBounds(), y.lowerBounds())
                                 && areEqual(x.elementType(), x.elements(), y.elements());
                     }
-                    if (a instanceof PgRecord x && b instanceof PgRecord y) { return areEqual(x.withoutDropped(), y.withoutDropped());
+                    if (a instanceof PgRecord x && b instanceof PgRecord y) {
+                        return areEqual(x.withoutDropped(), y.withoutDropped());
                     }
                     return a.equals(b);
                 }
@@ -168,7 +169,8 @@ public interface Equality {
                             }
                             yield hash;
                         }
-                        case PgRecord whole -> { var row = whole.withoutDropped();
+                        case PgRecord whole -> {
+                            var row = whole.withoutDropped();
                             int hash = 1;
                             for (int i = 0; i < row.fields().length; i++) {
                                 hash = 31 * hash + hashOf(row.types().get(i), row.fields()[i]);
