@@ -52,6 +52,10 @@ public interface ReplicatedLog extends AutoCloseable {
     /// those who ask with each statement. The same number means that nobody else led meanwhile.
     long leadingTerm();
 
+    /// For a member that leads in `term`: a lower term such that no leader between the two has
+    /// committed anything. Usually it is that of the previous leader.
+    long termBefore(long term);
+
     Membership membership();
 
     /// This member's state is not that of the others: replaces it by the leader's, as soon as it

@@ -61,6 +61,7 @@ final class SqlFront implements AutoCloseable {
     private static final Duration HOLD_BACK = Duration.ofMillis(700);
 
     private final Gateway gateway;
+    private final LeaderLink link;
     private final FormatGate formats;
     private final Promises promises;
     private final StoreDatabase database;
@@ -77,6 +78,7 @@ final class SqlFront implements AutoCloseable {
 
     private SqlFront(
             Gateway gateway,
+            LeaderLink link,
             FormatGate formats,
             Promises promises,
             StoreDatabase database,
@@ -88,6 +90,7 @@ final class SqlFront implements AutoCloseable {
             Vacancy vacancy,
             @Nullable HostFile rules) {
         this.gateway = gateway;
+        this.link = link;
         this.vacancy = vacancy;
         this.formats = formats;
         this.promises = promises;
@@ -168,6 +171,7 @@ final class SqlFront implements AutoCloseable {
         port.openAfter(replica::admit, vacancy::await);
         return new SqlFront(
                 gateway,
+                ties.link,
                 formats,
                 promises,
                 database,
@@ -195,7 +199,11 @@ final class SqlFront implements AutoCloseable {
                 replica::progress,
                 answers,
                 () -> replica.open(Recency.STRICT),
-                database::exported);
+                database::exported,
+                term -> {
+                    replica.awaitTerm(term);
+                    database.lockOwners().reclaimAll();
+                });
     }
 
     private static PgPort openPort(
@@ -221,6 +229,7 @@ final class SqlFront implements AutoCloseable {
     void announce() {
         vacancy.look();
         chronicle.sample();
+        link.followLeader();
         port.renewLocks();
         port.endLate(System.nanoTime());
         long now = database.term();

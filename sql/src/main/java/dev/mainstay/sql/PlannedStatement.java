@@ -24,6 +24,7 @@ record PlannedStatement(
         List<Integer> parameterTypes,
         List<Column> columns,
         List<Access> accesses,
+        TableLocks locks,
         List<Integer> schemas,
         Proof proof,
         long made)
@@ -42,7 +43,15 @@ record PlannedStatement(
                 new Plan.Statement(
                         command, NOTHING, List.of(), 0, List.of(), true, List.of(), epoch);
         return new PlannedStatement(
-                plan, failure, parameterTypes, columns, List.of(), List.of(), Proof.FIRST, 0);
+                plan,
+                failure,
+                parameterTypes,
+                columns,
+                List.of(),
+                TableLocks.NONE,
+                List.of(),
+                Proof.FIRST,
+                0);
     }
 
     /// Reading one row by its key is right for a table of any size.

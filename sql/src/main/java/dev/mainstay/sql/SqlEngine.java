@@ -12,6 +12,7 @@ import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.system.SystemCatalog;
@@ -170,6 +171,7 @@ public final class SqlEngine implements Engine {
                     analyzer.parameterTypes(),
                     columns,
                     accesses,
+                    TableLocks.of(accesses, catalog),
                     List.copyOf(schemas),
                     Proofs.needed(statement, query, plan, catalog),
                     System.nanoTime());
@@ -204,7 +206,10 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public boolean claim(Prepared prepared, Work work) {
+    public boolean claim(Prepared prepared, boolean mayReadOld, Work work) {
+        if (!((PlannedStatement) prepared).locks().take(work.transaction(), mayReadOld)) {
+            return false;
+        }
         for (var step : ((PlannedStatement) prepared).writing()) {
             if (!StoredTables.claim(step, work.transaction(), work.env().catalog())) {
                 return false;
@@ -357,7 +362,13 @@ public final class SqlEngine implements Engine {
         return new StatementRows(Executor.open(plan, execution), execution);
     }
 
+    /// The query of a DDL statement, which begins again if it has waited for a table.
     private Rows run(Query query, Execution execution, Work work) {
+        var catalog = work.env().catalog();
+        var locks = TableLocks.of(AccessControl.accesses(query, catalog), catalog);
+        if (!locks.take(work.transaction(), true) || work.transaction().tables().renewView()) {
+            throw new CatalogChangedException();
+        }
         return Executor.open(Planner.plan(query, new Planning(work.env(), tables)), execution);
     }
 

@@ -93,6 +93,11 @@ final class ApplyBridge extends BaseStateMachine {
     /// Ratis' others.
     private volatile @Nullable SnapshotInfo latest;
 
+    /// The last time that the term of applied entries rose. Written by the apply thread.
+    private volatile TermChange termChange = new TermChange(0, 0);
+
+    private record TermChange(long from, long to) {}
+
     // Apply thread only.
     private long configurationTerm;
     private boolean readyIsDue;
@@ -201,6 +206,12 @@ final class ApplyBridge extends BaseStateMachine {
         return RaftLog.INVALID_LOG_INDEX;
     }
 
+    /// See [dev.mainstay.consensus.ReplicatedLog#termBefore].
+    long termBefore(long term) {
+        var change = termChange;
+        return change.to == term ? change.from : term - 1;
+    }
+
     // --- installing a checkpoint
 
     @Override
@@ -254,6 +265,11 @@ final class ApplyBridge extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(
             long term, long index, RaftConfigurationProto configuration) {
+        // The first entry of every leader is a configuration.
+        var applied = getLastAppliedTermIndex();
+        if (applied.getTerm() < term && applied.getIndex() == index - 1) {
+            termChange = new TermChange(applied.getTerm(), term);
+        }
         configurationTerm = term;
         events.membershipChanged(
                 LogEntryProto.newBuilder()

@@ -213,6 +213,12 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
+    public long termBefore(long term) {
+        var server = current;
+        return server == null ? term - 1 : server.termBefore(term);
+    }
+
+    @Override
     public Standing standing() {
         var server = current;
         if (server != null) {

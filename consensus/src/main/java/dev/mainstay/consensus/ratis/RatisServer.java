@@ -320,6 +320,10 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         }
     }
 
+    long termBefore(long term) {
+        return ((ApplyBridge) division.getStateMachine()).termBefore(term);
+    }
+
     /// The term is read before the role, and once more after it: so the role is of that term.
     long leadingTerm() {
         var info = division.getInfo();

@@ -1,6 +1,7 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.Standing;
 import dev.mainstay.statemachine.Store;
@@ -62,6 +63,16 @@ public interface Gateway {
     default long leadingTerm() {
         var now = standing();
         return now.isLeader() && now.isReady() ? now.term() : 0;
+    }
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#termBefore].
+    default long termBefore(long term) {
+        return term - 1;
+    }
+
+    /// See [dev.mainstay.consensus.ReplicatedLog#offer].
+    default Offer offer() {
+        return Offer.NONE;
     }
 
     Membership membership();

@@ -6,6 +6,7 @@ import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.Pulse;
 import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.ReplicatedLog;
@@ -323,6 +324,16 @@ public final class GroupGateway implements Gateway {
     @Override
     public long leadingTerm() {
         return parts().dependencies.log.leadingTerm();
+    }
+
+    @Override
+    public long termBefore(long term) {
+        return parts().dependencies.log.termBefore(term);
+    }
+
+    @Override
+    public Offer offer() {
+        return parts().dependencies.log.offer();
     }
 
     @Override

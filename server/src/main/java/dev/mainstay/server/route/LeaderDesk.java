@@ -9,6 +9,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -26,6 +27,7 @@ public final class LeaderDesk {
     /// @param revision the newest that this node shows
     /// @param sessions answers questions about them
     /// @param exported finds what a transaction here has exported under a name
+    /// @param recovery reclaims the locks of this node from the leader of a term
     public record Service(
             NodeLocks locks,
             UnaryOperator<byte[]> counting,
@@ -34,7 +36,8 @@ public final class LeaderDesk {
             Progress.Local progress,
             UnaryOperator<byte[]> sessions,
             Supplier<ReadView> states,
-            Function<String, @Nullable ReadView> exported) {}
+            Function<String, @Nullable ReadView> exported,
+            LongConsumer recovery) {}
 
     private final long group;
     private final Executor eventLoop;

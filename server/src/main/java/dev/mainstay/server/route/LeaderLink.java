@@ -2,19 +2,26 @@ package dev.mainstay.server.route;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Holder;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import io.grpc.Channel;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The way to the SQL of the node that leads, for the sessions of this one. Blocking, any thread
 /// but the event loop.
 public final class LeaderLink implements AutoCloseable {
+
+    private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long BLOCKERS_MILLIS = 1_000;
 
     private final long group;
     private final Function<Member, Channel> channels;
@@ -26,18 +33,74 @@ public final class LeaderLink implements AutoCloseable {
     /// Guarded by `this`.
     private final Map<MemberId, LinkStream> others = new HashMap<>();
 
+    /// Guarded by `this`, like the next.
+    private Supplier<Known> known = () -> new Known(null, 0, 0, false);
+
+    private long renewedNanos;
+
+    /// What this node knows at one moment.
+    ///
+    /// @param leader null while none is known
+    /// @param revision the newest that this node has applied
+    /// @param areLocksFenced whether the cluster allows `Feature.FENCED_LOCKS`
+    public record Known(
+            @Nullable MemberId leader, long term, long revision, boolean areLocksFenced) {}
+
     public LeaderLink(long group, Function<Member, Channel> channels, Executor eventLoop) {
         this.group = group;
         this.channels = channels;
         this.eventLoop = eventLoop;
     }
 
-    /// A place for a transaction in the locks of `leader`.
+    /// To be called once, before anything is asked.
+    public synchronized void attach(Supplier<Known> knowledge) {
+        known = knowledge;
+    }
+
+    /// To be called often. Renews the lease, or gives the link up if its term is over. Never
+    /// blocks.
+    public synchronized void followLeader() {
+        var present = stream;
+        if (present == null || present.isBroken()) {
+            return;
+        }
+        var now = known.get();
+        if (now.term != present.term()) {
+            present.retire();
+        } else if (now.areLocksFenced && System.nanoTime() - renewedNanos > RENEWAL_NANOS) {
+            renewedNanos = System.nanoTime();
+            present.renewLease(now.revision, false);
+        }
+    }
+
+    /// A new owner in the lock table of `leader`.
     ///
-    /// @param visibility waits until this node shows a revision
-    /// @param isDeposed whether yet another node leads by now
-    public Holder place(Member leader, Visibility visibility, BooleanSupplier isDeposed) {
-        return new RemotePlace(to(leader), visibility, isDeposed);
+    /// @param session the owner's process id
+    public synchronized Holder place(Member leader, int session, Visibility visibility) {
+        return new RemotePlace(to(leader), session, known.get().areLocksFenced, visibility);
+    }
+
+    /// The sessions that a session waits for; empty if `leader` does not answer.
+    public List<Integer> blockers(Member leader, int session) {
+        var found = new ArrayList<Integer>();
+        try {
+            var in =
+                    to(leader)
+                            .ask(Wire.Op.BLOCKERS, out -> out.int64(session), BLOCKERS_MILLIS)
+                            .in();
+            for (long left = in.varint(); left > 0; left--) {
+                found.add((int) in.int64());
+            }
+        } catch (Holder.LostException | SqlException _) {
+            // Nobody keeps locks now.
+        }
+        return found;
+    }
+
+    /// Has a member reclaim its locks from this node, which leads in `term`; [LostException] if it
+    /// does not answer in time.
+    public void recover(Member member, long term, long millis) {
+        any(member).ask(Wire.Op.RECOVER, out -> out.int64(term), millis);
     }
 
     /// Waits until this node shows a revision.
@@ -86,22 +149,30 @@ public final class LeaderLink implements AutoCloseable {
         if (present != null && !present.isBroken() && present.isTo(member)) {
             return present;
         }
-        var next = new LinkStream(group, member, eventLoop);
+        var next = new LinkStream(group, member, 0, eventLoop);
         next.open(channels.apply(member));
         others.put(member.id(), next);
         return next;
     }
 
     private synchronized LinkStream to(Member leader) {
+        var now = known.get();
+        if (!leader.id().equals(now.leader)) {
+            // The caller is late. It must not replace the link to the next leader.
+            throw new Holder.LostException();
+        }
         var present = stream;
-        if (present != null && !present.isBroken() && present.isTo(leader)) {
-            return present;
+        if (present != null && !present.isBroken()) {
+            if (present.isTo(leader) && present.term() == now.term) {
+                return present;
+            }
+            present.retire();
         }
-        if (present != null) {
-            present.cut();
-        }
-        var next = new LinkStream(group, leader, eventLoop);
+        var next = new LinkStream(group, leader, now.term, eventLoop);
         next.open(channels.apply(leader));
+        if (now.areLocksFenced) {
+            next.renewLease(now.revision, true);
+        }
         stream = next;
         return next;
     }

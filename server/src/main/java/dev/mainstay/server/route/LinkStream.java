@@ -6,6 +6,8 @@ import dev.mainstay.server.route.Wire.Op;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Holder.LostException;
+import dev.mainstay.sql.txn.Holder.Tenure;
+import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 import io.grpc.CallOptions;
@@ -14,6 +16,7 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -26,7 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// Questions to one leader, and their answers. Once it is broken it stays so.
 final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
 
+    /// See [#retire].
+    private static final long RETIREMENT_SECONDS = 2;
+
     private final long group;
+    private final long term;
+    private final TxnId lease;
     private final Member leader;
     private final Executor eventLoop;
     private final AtomicLong numbers = new AtomicLong();
@@ -40,6 +48,9 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     /// Volatile: written by the event loop and by whoever cuts it.
     private volatile boolean isBroken;
 
+    /// See [Tenure]. Volatile: written by the event loop.
+    private volatile long confirmed = -1;
+
     /// What came back.
     record Answer(Fate fate, ByteSource in) {
 
@@ -48,7 +59,12 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         }
     }
 
-    LinkStream(long group, Member leader, Executor eventLoop) {
+    /// @param term in which the member leads; 0 for a stream that carries no locks
+    LinkStream(long group, Member leader, long term, Executor eventLoop) {
+        this.term = term;
+        var random = UUID.randomUUID();
+        // The ids that nodes count have 0 in their first half.
+        lease = new TxnId(random.getMostSignificantBits() | 1, random.getLeastSignificantBits());
         this.group = group;
         this.leader = leader;
         this.eventLoop = eventLoop;
@@ -69,6 +85,25 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         return leader.id().equals(member.id()) && leader.grpcAddress().equals(member.grpcAddress());
     }
 
+    long term() {
+        return term;
+    }
+
+    Tenure tenure() {
+        return new Tenure(term, lease, confirmed);
+    }
+
+    /// @param revision one that this node has applied
+    /// @param isFirst whether nothing was asked before, so that no lease can have ended yet
+    void renewLease(long revision, boolean isFirst) {
+        if (isFirst) {
+            confirmed = revision;
+        }
+        var _ =
+                begin(Op.LEASE, out -> out.int64(lease.high()).int64(lease.low()), 0)
+                        .thenRun(() -> confirmed = revision);
+    }
+
     boolean isBroken() {
         return isBroken;
     }
@@ -85,7 +120,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     private void send(long number, Op op, Consumer<ByteSink> content) {
         var message = new ByteSink(64).varint(number).int8(op.letter);
         content.accept(message);
-        if (questions != null) {
+        if (questions != null && !isBroken) {
             questions.add(message.toByteArray());
         }
     }
@@ -170,7 +205,14 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         open.values().forEach(awaited -> awaited.completeExceptionally(new LostException()));
     }
 
-    /// Any thread: another node leads.
+    /// Another node leads. The former leader may not know that yet, and would revoke the lease if
+    /// the stream ended at once; then the locks could not be reclaimed. Any thread.
+    void retire() {
+        broken();
+        CompletableFuture.delayedExecutor(RETIREMENT_SECONDS, TimeUnit.SECONDS).execute(this::cut);
+    }
+
+    /// Any thread.
     void cut() {
         broken();
         eventLoop.execute(() -> {

@@ -10,50 +10,50 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction's place in the locks of another node.
+/// A lock owner of this node in the lock table of the leader, which is another node.
+///
+/// While the cluster is being upgraded the leader may be of an older build. It then gets only the
+/// messages that it knows: it answers no release, and locks cannot be reclaimed from it.
 final class RemotePlace implements Holder {
-
-    /// Before somebody asks again who leads.
-    private static final long PAUSE_NANOS = 5_000_000;
-
-    private static final byte[] NOTHING = {};
+    /// For so long a release waits for its answer. The lease frees the locks of a lost link.
+    private static final long RELEASE_MILLIS = 2_000;
 
     private final LinkStream stream;
     private final Visibility visibility;
-    private final BooleanSupplier isDeposed;
     private final long number;
-
-    /// Others see it.
-    private final Map<Key, Integer> held = new ConcurrentHashMap<>();
+    private final int session;
+    private final boolean isLeaderNew;
 
     /// See [#takeSoon].
     private final ArrayDeque<Sent> onTheirWay = new ArrayDeque<>();
 
     private record Sent(LockRequest request, CompletableFuture<LinkStream.Answer> answer) {}
 
-    /// What is asked for now; volatile: others see it.
+    /// What is asked for now. Volatile, like the next: other threads read them.
     private volatile @Nullable ShownLock asked;
 
-    /// Volatile: others cancel.
     private volatile boolean isLost;
 
-    /// @param isDeposed whether yet another node leads by now
-    RemotePlace(LinkStream stream, Visibility visibility, BooleanSupplier isDeposed) {
-        this.isDeposed = isDeposed;
+    /// @param isLeaderNew whether the leader knows `Feature.FENCED_LOCKS`
+    RemotePlace(LinkStream stream, int session, boolean isLeaderNew, Visibility visibility) {
         this.stream = stream;
+        this.session = session;
+        this.isLeaderNew = isLeaderNew;
         this.visibility = visibility;
         this.number = stream.newNumber();
+        if (isLeaderNew) {
+            tell(Op.OPEN, out -> out.int64(stream.term()).int64(session));
+        }
+    }
+
+    @Override
+    public Tenure tenure() {
+        return stream.tenure();
     }
 
     @Override
@@ -69,11 +69,10 @@ final class RemotePlace implements Holder {
     private Sent begin(LockRequest request, boolean isWaiting, long timeoutNanos) {
         return new Sent(
                 request,
-                stream.begin(
-                        Op.TAKE,
+                begin(
+                        isLeaderNew ? Op.TAKE_EXACT : Op.TAKE,
                         out ->
-                                out.varint(number)
-                                        .int8(request.askedMode())
+                                out.int8(isLeaderNew ? request.mode() : Wire.olderMode(request))
                                         .int8(request.isTable() ? 1 : 0)
                                         .int8(isWaiting ? 1 : 0)
                                         .int64(timeoutNanos)
@@ -81,21 +80,12 @@ final class RemotePlace implements Holder {
                         0));
     }
 
-    /// One that contains what the last holder wrote; -1 if the lock was not free.
+    /// A revision that contains what the last holder wrote; -1 if the lock was not free.
     private long revision(Sent sent) {
-        var answer = awaited(sent).in();
-        if (!answer.flag()) {
-            return -1;
-        }
-        held.merge(sent.request.key(), 1 << sent.request.mode(), (a, b) -> a | b);
-        return answer.int64();
-    }
-
-    private LinkStream.Answer awaited(Sent sent) {
-        var request = sent.request;
-        asked = new ShownLock(request.key(), 1 << request.mode(), System.currentTimeMillis());
+        asked = new ShownLock(session, sent.request, System.currentTimeMillis());
         try {
-            return checked(() -> LinkStream.await(sent.answer));
+            var answer = await(sent.answer).in();
+            return answer.flag() ? answer.int64() : -1;
         } finally {
             asked = null;
         }
@@ -129,103 +119,121 @@ final class RemotePlace implements Holder {
             try {
                 revision(onTheirWay.remove());
             } catch (LostException | SqlException _) {
-                // It was not free.
+                // The lock was not free.
             }
         }
         resume();
     }
 
-    private interface Fields {
-        void write(ByteSink out);
-    }
-
-    private LinkStream.Answer ask(Op op, byte[] rest, Fields fields) {
-        return checked(() ->
-                stream.ask(
-                        op,
-                        out -> {
-                            fields.write(out.varint(number));
-                            out.raw(rest);
-                        }));
-    }
-
-    private LinkStream.Answer checked(Supplier<LinkStream.Answer> question) {
-        try {
-            return question.get();
-        } catch (LostException e) {
-            isLost = true;
-            LockSupport.parkNanos(PAUSE_NANOS);
-            throw e;
+    @Override
+    public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
+        if (!isLeaderNew) {
+            return false;
         }
+        for (var piece : Wire.pieces(locks)) {
+            if (!ask(Op.RECLAIM, out -> Wire.write(former, out).raw(piece)).in().flag()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override
-    public boolean holds(Key key, int mode) {
-        var modes = held.get(key);
-        return modes != null && modes >>> mode != 0;
+    public void reduce(Map<Key, Integer> kept) {
+        if (isLeaderNew) {
+            Wire.pieces(kept).forEach(piece -> confirm(Op.REDUCE, out -> out.raw(piece)));
+            return;
+        }
+        // An older leader can only move whole keys, to an owner that then ends.
+        long heir = stream.newNumber();
+        kept.forEach((key, modes) -> {
+            if (modes == 0) {
+                tell(Op.HAND_OVER, out -> out.varint(heir).raw(key.bytes()));
+            }
+        });
+        stream.tell(Op.RELEASE, out -> out.varint(heir));
     }
 
     @Override
-    public long guard(LongSupplier ids, byte[] descriptor) {
-        long id = ids.getAsLong();
-        return ask(Op.GUARD, descriptor, out -> out.int64(id)).in().int64();
+    public long guard(long id, byte[] descriptor) {
+        return ask(Op.GUARD, out -> out.int64(id).raw(descriptor)).in().int64();
     }
 
     @Override
     public void commitUnder(TxnId id) {
-        ask(Op.COMMIT_UNDER, NOTHING, out -> out.int64(id.high()).int64(id.low()));
+        ask(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
     }
 
     @Override
-    public void handOver(Key key, Holder heir) {
-        if (heir instanceof RemotePlace other && other.stream.equals(stream)) {
-            var modes = held.remove(key);
-            if (modes != null) {
-                other.held.merge(key, modes, (a, b) -> a | b);
-                stream.tell(
-                        Op.HAND_OVER,
-                        out -> out.varint(number).varint(other.number).raw(key.bytes()));
-            }
+    public void detach() {
+        if (isLeaderNew) {
+            tell(Op.DETACH, _ -> {});
         }
     }
 
     @Override
     public void cancel() {
-        stream.tell(Op.CANCEL, out -> out.varint(number));
+        if (!isLost) {
+            tell(Op.CANCEL, _ -> {});
+        }
     }
 
     @Override
     public void resume() {
-        stream.tell(Op.RESUME, out -> out.varint(number));
+        if (!isLost) {
+            tell(Op.RESUME, _ -> {});
+        }
     }
 
     @Override
     public void release() {
-        giveUp();
-        if (!stream.isBroken()) {
-            stream.tell(Op.RELEASE, out -> out.varint(number));
+        boolean isAwaited = isLeaderNew && !isLost;
+        isLost = true;
+        if (isAwaited) {
+            confirm(Op.RELEASE, _ -> {});
+        } else {
+            tell(Op.RELEASE, _ -> {});
         }
     }
 
     @Override
-    public List<ShownLock> show() {
-        var shown = new ArrayList<ShownLock>();
-        held.forEach((key, modes) -> shown.add(new ShownLock(key, modes, 0)));
-        var wanted = asked;
-        if (wanted != null) {
-            shown.add(wanted);
-        }
-        return shown;
-    }
-
-    /// That only the other node could tell.
-    @Override
-    public boolean waitsFor(Holder other) {
-        return false;
+    public @Nullable ShownLock awaited() {
+        return asked;
     }
 
     @Override
     public boolean isLost() {
-        return isLost || stream.isBroken() || isDeposed.getAsBoolean();
+        return isLost || stream.isBroken();
+    }
+
+    private void tell(Op op, Consumer<ByteSink> fields) {
+        stream.tell(op, out -> fields.accept(out.varint(number)));
+    }
+
+    private CompletableFuture<LinkStream.Answer> begin(
+            Op op, Consumer<ByteSink> fields, long millis) {
+        return stream.begin(op, out -> fields.accept(out.varint(number)), millis);
+    }
+
+    private LinkStream.Answer ask(Op op, Consumer<ByteSink> fields) {
+        return await(begin(op, fields, 0));
+    }
+
+    /// Waits until the leader has done something that cannot fail, or is out of reach.
+    private void confirm(Op op, Consumer<ByteSink> fields) {
+        try {
+            LinkStream.await(begin(op, fields, RELEASE_MILLIS));
+        } catch (LostException | SqlException _) {
+            // The message arrives later, or the leader frees all locks of this link.
+        }
+    }
+
+    private LinkStream.Answer await(CompletableFuture<LinkStream.Answer> answer) {
+        try {
+            return LinkStream.await(answer);
+        } catch (LostException e) {
+            isLost = true;
+            throw e;
+        }
     }
 }

@@ -5,19 +5,16 @@ import dev.mainstay.server.route.Wire.Fate;
 import dev.mainstay.server.route.Wire.Op;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.Holder.LostException;
-import dev.mainstay.sql.txn.LockRequest;
-import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
-import dev.mainstay.statemachine.mvcc.Key;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +26,13 @@ final class Visitor implements StreamObserver<byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(Visitor.class);
     private static final byte[] END = {};
 
+    /// In place of an answer that comes later.
+    static final byte[] NOTHING = {};
+
+    /// A node that says nothing for so many seconds loses its locks. Seconds are counted one by
+    /// one, so that a pause of this node counts as one at most.
+    private static final int LEASE_SECONDS = 5;
+
     private final long group;
     private final Service service;
     private final ServerCallStreamObserver<byte[]> stream;
@@ -36,8 +40,7 @@ final class Visitor implements StreamObserver<byte[]> {
     private final Executor eventLoop;
     private final LinkedBlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
 
-    /// By the numbers that the other node gives.
-    private final Map<Long, VisitorPlace> places = new ConcurrentHashMap<>();
+    private final VisitorLocks locks;
 
     private final VisitorViews views;
 
@@ -51,6 +54,7 @@ final class Visitor implements StreamObserver<byte[]> {
             Executor eventLoop) {
         this.group = group;
         this.service = service;
+        locks = new VisitorLocks(service);
         views = new VisitorViews(service.states(), service.exported());
         this.stream = stream;
         this.eventLoop = eventLoop;
@@ -88,7 +92,7 @@ final class Visitor implements StreamObserver<byte[]> {
 
     private void run() {
         try {
-            for (var next = messages.take(); next.length > 0; next = messages.take()) {
+            for (var next = next(); next.length > 0; next = next()) {
                 read(new ByteSource(next));
             }
         } catch (InterruptedException e) {
@@ -97,12 +101,22 @@ final class Visitor implements StreamObserver<byte[]> {
             LOG.warn("another node asked for something that is not understood here", e);
             eventLoop.execute(() -> end(Status.INVALID_ARGUMENT));
         }
-        places.values().forEach(place -> Thread.startVirtualThread(place::abandon));
         views.abandon();
+        locks.revoke();
     }
 
-    private interface Work {
-        byte[] run();
+    private byte[] next() throws InterruptedException {
+        for (int silent = 0; silent < LEASE_SECONDS || !locks.hasLease(); silent++) {
+            var next = messages.poll(1, TimeUnit.SECONDS);
+            if (next != null) {
+                return next;
+            }
+        }
+        LOG.warn(
+                "another node has been silent for {} s: its sessions lose their locks",
+                LEASE_SECONDS);
+        eventLoop.execute(() -> end(Status.DEADLINE_EXCEEDED));
+        return END;
     }
 
     private void read(ByteSource in) {
@@ -129,85 +143,49 @@ final class Visitor implements StreamObserver<byte[]> {
                 var question = in.raw(in.remaining());
                 later(number, () -> service.sessions().apply(question));
             }
-            case TAKE, GUARD, COMMIT_UNDER, HAND_OVER, CANCEL, RESUME, RELEASE ->
-                    lock(number, op, in);
-        }
-    }
-
-    private void lock(long number, Op op, ByteSource in) {
-        long name = in.varint();
-        var place = places.computeIfAbsent(name, _ -> new VisitorPlace(service.locks()));
-        switch (op) {
-            case TAKE -> take(number, place, in);
-            case GUARD -> {
-                long id = in.int64();
-                var descriptor = in.raw(in.remaining());
+            case LEASE -> answer(number, () -> locks.renewLease(in));
+            case BLOCKERS -> answer(number, () -> blockers((int) in.int64()));
+            case RECOVER -> {
+                long term = in.int64();
                 later(
                         number,
-                        () -> new ByteSink(8).int64(place.guard(id, descriptor)).toByteArray());
-            }
-            case COMMIT_UNDER -> {
-                var id = new TxnId(in.int64(), in.int64());
-                answer(
-                        number,
                         () -> {
-                            place.commitUnder(id);
+                            service.recovery().accept(term);
                             return new byte[] {1};
                         });
             }
-            case HAND_OVER -> {
-                long heir = in.varint();
-                place.handOver(
-                        Key.wrap(in.raw(in.remaining())),
-                        places.computeIfAbsent(heir, _ -> new VisitorPlace(service.locks())));
-            }
-            case CANCEL -> place.cancel();
-            case RESUME -> place.resume();
-            case RELEASE -> {
-                places.remove(name);
-                place.release();
-            }
-            case HELLO, COUNT, REACH, SESSIONS, STATE ->
-                    throw new IllegalArgumentException("no lock: " + op);
+            case OPEN,
+                    TAKE,
+                    TAKE_EXACT,
+                    GUARD,
+                    COMMIT_UNDER,
+                    RECLAIM,
+                    REDUCE,
+                    HAND_OVER,
+                    DETACH,
+                    CANCEL,
+                    RESUME,
+                    RELEASE ->
+                    answer(number, () -> locks.serve(op, in, work -> later(number, work)));
         }
     }
 
-    /// At once if it is free, so that this thread decides the order.
-    private void take(long number, VisitorPlace place, ByteSource in) {
-        service.commitAwaited().run();
-        int mode = in.int8();
-        boolean isTable = in.flag();
-        boolean isWaiting = in.flag();
-        long timeoutNanos = in.int64();
-        var request = LockRequest.asked(Key.wrap(in.raw(in.remaining())), isTable, mode);
-        answer(
-                number,
-                () -> {
-                    if (!place.isHeldBack() && place.takeNow(request)) {
-                        return taken(true);
-                    }
-                    later(number, () -> taken(place.take(request, isWaiting, timeoutNanos)));
-                    return END;
-                });
+    private byte[] blockers(int session) {
+        var found = service.locks().blockers(session);
+        var out = new ByteSink(16).varint(found.size());
+        found.forEach(out::int64);
+        return out.toByteArray();
     }
 
-    /// With the revision that contains what the last holder wrote.
-    private byte[] taken(boolean isTaken) {
-        return new ByteSink(9)
-                .int8(isTaken ? 1 : 0)
-                .int64(service.revision().getAsLong())
-                .toByteArray();
-    }
-
-    private void later(long number, Work work) {
+    private void later(long number, Supplier<byte[]> work) {
         Thread.ofVirtual().name("sql-visit").start(() -> answer(number, work));
     }
 
     /// An empty answer comes later.
-    private void answer(long number, Work work) {
+    private void answer(long number, Supplier<byte[]> work) {
         try {
-            var result = work.run();
-            if (result.length > 0) {
+            var result = work.get();
+            if (result.length > 0 && number != 0) {
                 answers.add(head(number, Fate.DONE).raw(result).toByteArray());
             }
         } catch (LostException _) {

@@ -1,10 +1,12 @@
 package dev.mainstay.server.route;
 
 import dev.mainstay.sql.txn.Holder.LostException;
+import dev.mainstay.sql.txn.Holder.Tenure;
 import dev.mainstay.sql.txn.LockRequest;
 import dev.mainstay.sql.txn.NodeLocks;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -18,22 +20,32 @@ final class VisitorPlace {
     private final ReentrantLock use = new ReentrantLock();
 
     /// Volatile, like the next: cancelled by others than those who use it.
-    private volatile NodeLocks.@Nullable Foreign place;
+    private volatile NodeLocks.@Nullable Owner place;
 
     private volatile boolean isCancelled;
     private volatile boolean isOver;
+
+    /// Both 0 for a node of an older build. Set before other threads use the place.
+    private long term;
+
+    private int session;
 
     VisitorPlace(NodeLocks locks) {
         this.locks = locks;
     }
 
-    private NodeLocks.Foreign open() {
+    void describe(long believedTerm, int processId) {
+        term = believedTerm;
+        session = processId;
+    }
+
+    private NodeLocks.Owner open() {
         if (isOver) {
             throw new LostException();
         }
         var present = place;
         if (present == null) {
-            present = locks.openForeign();
+            present = locks.openForeign(term, session);
             place = present;
             if (isCancelled) {
                 present.cancel();
@@ -42,18 +54,13 @@ final class VisitorPlace {
         return present;
     }
 
-    /// Whether any question would have to wait for a while.
-    boolean isHeldBack() {
-        return open().isHeldBack();
-    }
-
-    /// False if the lock is not free, or another thread uses the place.
+    /// False if the request would have to wait, or another thread uses the place.
     boolean takeNow(LockRequest request) {
         if (!use.tryLock()) {
             return false;
         }
         try {
-            return open().take(request, false, 0);
+            return open().takeNow(request);
         } finally {
             use.unlock();
         }
@@ -71,18 +78,31 @@ final class VisitorPlace {
     long guard(long id, byte[] descriptor) {
         use.lock();
         try {
-            return open().guard(() -> id, descriptor);
+            return open().guard(id, descriptor);
         } finally {
             use.unlock();
         }
     }
 
     void commitUnder(TxnId id) {
-        use.lock();
-        try {
-            open().commitUnder(id);
-        } finally {
-            use.unlock();
+        open().commitUnder(id);
+    }
+
+    boolean reclaim(Tenure former, Map<Key, Integer> held) {
+        return open().reclaim(former, held);
+    }
+
+    void reduce(Map<Key, Integer> kept) {
+        var present = place;
+        if (present != null) {
+            present.reduce(kept);
+        }
+    }
+
+    void detach() {
+        var present = place;
+        if (present != null) {
+            present.detach();
         }
     }
 
@@ -110,22 +130,20 @@ final class VisitorPlace {
     }
 
     void release() {
+        isOver = true;
         var present = place;
         if (present != null) {
             present.release();
         }
     }
 
-    /// The other node is gone.
-    void abandon() {
+    /// Waits until no request of this cancelled place runs, and answers its owner, which gets no
+    /// further ones.
+    NodeLocks.@Nullable Owner end() {
         isOver = true;
-        cancel();
         use.lock();
         try {
-            var present = place;
-            if (present != null) {
-                present.abandon();
-            }
+            return place;
         } finally {
             use.unlock();
         }

@@ -1,17 +1,33 @@
 package dev.mainstay.server.route;
 
+import dev.mainstay.sql.txn.Holder.Tenure;
+import dev.mainstay.sql.txn.LockRequest;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
+import dev.mainstay.statemachine.mvcc.Key;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.Marshaller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /// The stream's method, and what its messages begin with.
 ///
 /// A question has its number (0: wants no answer) and an [Op]; an answer has the number and a
 /// [Fate]. Numbers and places count for one stream.
 final class Wire {
+
+    /// The locks that one message lists take about so much at most.
+    private static final int PIECE_BYTES = 256 << 10;
+
+    /// The strongest row mode of [Op#TAKE], which stands for the one above it too.
+    private static final int FOR_UPDATE = 4;
 
     static final String SERVICE = "mainstay.peer.Route";
 
@@ -41,7 +57,23 @@ final class Wire {
         /// How far a member is; asked of any.
         REACH('p'),
         /// What a member's sessions do; asked of any.
-        SESSIONS('s');
+        SESSIONS('s'),
+
+        // The rest needs `Feature.FENCED_LOCKS`.
+
+        /// Renews the lease under which the asking node has its locks.
+        LEASE('b'),
+        /// Comes first for a lock owner: the term and the session.
+        OPEN('e'),
+        /// As TAKE, with the row modes that older builds do not tell apart.
+        TAKE_EXACT('x'),
+        REDUCE('d'),
+        RECLAIM('k'),
+        DETACH('q'),
+        /// Which sessions a session waits for.
+        BLOCKERS('w'),
+        /// A new leader asks a member to reclaim its locks.
+        RECOVER('y');
 
         final char letter;
 
@@ -78,6 +110,57 @@ final class Wire {
     }
 
     private Wire() {}
+
+    /// The mode to ask for by [Op#TAKE], which knows the row modes 1 to 4.
+    static int olderMode(LockRequest request) {
+        return request.isTable() ? request.mode() : Math.clamp(request.mode(), 1, FOR_UPDATE);
+    }
+
+    /// The strongest row mode that [Op#TAKE] may mean.
+    static int meantRowMode(int asked) {
+        return asked == FOR_UPDATE ? FOR_UPDATE + 1 : asked;
+    }
+
+    static ByteSink write(Tenure tenure, ByteSink out) {
+        var lease = tenure.lease();
+        out.int64(tenure.term()).int64(tenure.confirmed()).int8(lease == null ? 0 : 1);
+        return lease == null ? out : out.int64(lease.high()).int64(lease.low());
+    }
+
+    static Tenure tenure(ByteSource in) {
+        long term = in.int64();
+        long confirmed = in.int64();
+        return new Tenure(term, in.flag() ? new TxnId(in.int64(), in.int64()) : null, confirmed);
+    }
+
+    /// Keys with their sets of modes, for as many messages as they need.
+    static List<byte[]> pieces(Map<Key, Integer> locks) {
+        var pieces = new ArrayList<byte[]>();
+        var out = new ByteSink(64);
+        int bytes = 0;
+        for (var lock : locks.entrySet()) {
+            if (bytes > PIECE_BYTES) {
+                pieces.add(out.toByteArray());
+                out = new ByteSink(64);
+                bytes = 0;
+            }
+            var key = lock.getKey().bytes();
+            out.varint(lock.getValue()).varint(key.length).raw(key);
+            bytes += key.length + Integer.BYTES;
+        }
+        pieces.add(out.toByteArray());
+        return pieces;
+    }
+
+    /// Reads one of [#pieces].
+    static Map<Key, Integer> locks(ByteSource in) {
+        var locks = new HashMap<Key, Integer>();
+        while (in.remaining() > 0) {
+            int modes = (int) in.varint();
+            locks.put(Key.wrap(in.raw((int) in.varint())), modes);
+        }
+        return locks;
+    }
 
     private static final class Bytes implements Marshaller<byte[]> {
 

@@ -3,6 +3,8 @@ package dev.mainstay.server.session;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.route.LeaderLink;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Holder.LostException;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.Recency.WhenStale;
@@ -47,5 +49,30 @@ final class LeaderStates {
         return millis >= 0
                 && millis <= recency.staleMillis()
                 && gateway.store().position().lsn() >= shown.get();
+    }
+
+    /// Whether this node is proven to be new enough. If not, and the session wants that, 55000.
+    boolean isFresh(Recency recency) {
+        long now = gateway.stalenessMillis();
+        boolean isFresh = now >= 0 && now <= recency.staleMillis();
+        if (!isFresh && recency.whenStale() == WhenStale.ERROR) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "the state of this node is not proven to be new enough")
+                    .withDetail(
+                            now < 0
+                                    ? "Nothing is proven yet."
+                                    : "It is at most %d ms old; ha.max_staleness is %d ms."
+                                            .formatted(now, recency.staleMillis()))
+                    .withHint("The leader is " + leaderAddress() + ".");
+        }
+        return isFresh;
+    }
+
+    private String leaderAddress() {
+        var id = gateway.standing().leader();
+        return id == null
+                ? "not known"
+                : gateway.membership().find(id).map(Member::sqlAddress).orElse(id.name());
     }
 }

@@ -20,7 +20,6 @@ import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Holder;
 import dev.mainstay.sql.txn.Proposals;
 import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.Recency.WhenStale;
 import dev.mainstay.sql.txn.Replay;
 import dev.mainstay.sql.txn.Replica;
 import dev.mainstay.sql.txn.TransactionStatus;
@@ -62,6 +61,7 @@ public final class NodeReplica implements Replica {
     private final LeaderLink link;
     private final MemberCopies copies;
     private final Promises promises;
+    private final LockRecovery recovery;
     private final Replay replay = new Replay(this::open, this::mustGoOn);
 
     /// @param link to the SQL of whoever leads
@@ -79,6 +79,8 @@ public final class NodeReplica implements Replica {
         this.gateway = gateway;
         this.formats = formats;
         this.timeoutNanos = timeout.toNanos();
+        recovery = new LockRecovery(gateway, formats, link);
+        link.attach(recovery::known);
     }
 
     /// What queries stay at takes the space of what has changed since.
@@ -150,28 +152,9 @@ public final class NodeReplica implements Replica {
     }
 
     private void awaitFresh(Recency recency) {
-        long now = gateway.stalenessMillis();
-        if (recency.whenStale() == WhenStale.ERROR && (now < 0 || now > recency.staleMillis())) {
-            throw new SqlException(
-                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "the state of this node is not proven to be new enough")
-                    .withDetail(
-                            now < 0
-                                    ? "Nothing is proven yet."
-                                    : "It is at most %d ms old; ha.max_staleness is %d ms."
-                                            .formatted(now, recency.staleMillis()))
-                    .withHint("The leader is " + leader() + ".");
-        }
-        if (now < 0 || now > recency.staleMillis()) {
+        if (!leaderStates.isFresh(recency)) {
             await(ready -> gateway.whenFresh(recency.staleMillis(), deadline(), ready));
         }
-    }
-
-    private String leader() {
-        var leader = gateway.standing().leader();
-        return leader == null
-                ? "not known"
-                : gateway.membership().find(leader).map(Member::sqlAddress).orElse(leader.name());
     }
 
     /// Waiting would be in vain, and keep the client from the nodes that serve.
@@ -300,15 +283,35 @@ public final class NodeReplica implements Replica {
     }
 
     @Override
-    public Holder placeElsewhere() {
-        var leader = awaitLeader();
-        return link.place(
-                leader,
-                this::awaitRevision,
-                () -> {
-                    var now = gateway.standing().leader();
-                    return now != null && !now.equals(leader.id());
-                });
+    public long termBefore(long term) {
+        return gateway.termBefore(term);
+    }
+
+    @Override
+    public void awaitReclaims(long term) {
+        recovery.askOthers(term);
+    }
+
+    /// Waits until this node knows the leader of a term, and that its older locks are lost.
+    public void awaitTerm(long term) {
+        recovery.awaitTerm(term);
+    }
+
+    @Override
+    public boolean remembersOutcomesSince(long revision) {
+        try (var view = gateway.store().openReadView()) {
+            return revision >= view.outcomeFloor();
+        }
+    }
+
+    @Override
+    public Holder placeElsewhere(int session) {
+        return link.place(awaitLeader(), session, this::awaitRevision);
+    }
+
+    @Override
+    public List<Integer> blockersElsewhere(int session) {
+        return recovery.blockers(session);
     }
 
     @Override

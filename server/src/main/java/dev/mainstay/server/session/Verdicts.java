@@ -58,9 +58,11 @@ final class Verdicts {
                                             + " the leader.");
             case Verdict.Expired _ -> throw unknown(id);
             case Verdict.Failed(Verdict.Failure failure, _)
-                    when failure == Verdict.Failure.PARTS_MISSING
-                            || failure == Verdict.Failure.WRONG_TERM ->
+                    when failure == Verdict.Failure.PARTS_MISSING ->
                     Answer.CONFLICT;
+            case Verdict.Failed(Verdict.Failure failure, _)
+                    when failure == Verdict.Failure.WRONG_TERM ->
+                    Answer.WRONG_TERM;
             case Verdict.Failed _, Verdict.Postponed _, Verdict.Started _ ->
                     throw new AssertionError("no verdict on a commit: " + verdict);
         };

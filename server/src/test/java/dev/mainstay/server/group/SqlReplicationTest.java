@@ -102,7 +102,8 @@ class SqlReplicationTest {
                                 replica::progress,
                                 answers,
                                 () -> replica.open(Recency.STRICT),
-                                _ -> null));
+                                _ -> null,
+                                replica::awaitTerm));
         cluster.askBy((other, question) ->
                 other.id().equals(member.id())
                         ? answers.apply(question)

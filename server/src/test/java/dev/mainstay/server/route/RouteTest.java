@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.StoreDatabase;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
@@ -19,6 +22,7 @@ import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +30,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two nodes, and between them the way by which transactions of one have locks on the other.
 class RouteTest {
@@ -60,8 +66,12 @@ class RouteTest {
                         (_, _) -> Progress.NONE,
                         question -> question,
                         first::open,
-                        leader::exported));
-        second.setWay(() -> link.place(LEADER, _ -> {}, () -> false));
+                        leader::exported,
+                        _ -> {}));
+        link.attach(() ->
+                new LeaderLink.Known(
+                        LEADER.id(), first.term(), 0, second.allows(Feature.FENCED_LOCKS)));
+        second.setWay(session -> link.place(LEADER, session, _ -> {}));
     }
 
     @AfterEach
@@ -78,6 +88,13 @@ class RouteTest {
         return transaction;
     }
 
+    /// One that has locked its table, as every writer has before its first row.
+    private static Transaction writer(StoreDatabase database) {
+        var transaction = begin(database);
+        assertThat(transaction.relyOnTable(7, new byte[] {'c', 'r', 7})).isTrue();
+        return transaction;
+    }
+
     private static byte[] key(int number) {
         return new byte[] {'t', (byte) number};
     }
@@ -88,7 +105,7 @@ class RouteTest {
 
     @Test
     void rowsAreInserted_whileTheirLocksAreOnTheirWay() {
-        var inserting = begin(follower);
+        var inserting = writer(follower);
         for (int i = 0; i < 100; i++) {
             assertThat(inserting.lockSoon(key(i), Strength.UPDATE, RouteTest::clash)).isTrue();
             inserting.put(key(i), new byte[] {1});
@@ -105,7 +122,7 @@ class RouteTest {
         var faster = begin(leader);
         faster.lock(key(1), Strength.UPDATE, Wait.BLOCK);
         faster.put(key(1), new byte[] {1});
-        var slower = begin(follower);
+        var slower = writer(follower);
         for (int i = 0; i < 3; i++) {
             assertThat(slower.lockSoon(key(i), Strength.UPDATE, RouteTest::clash)).isTrue();
         }
@@ -155,12 +172,70 @@ class RouteTest {
     void whoGivesUp_doesNotWaitForLocksThatItAskedFor() {
         var holder = begin(leader);
         holder.lock(key(1), Strength.UPDATE, Wait.BLOCK);
-        var other = begin(follower);
+        var other = writer(follower);
         other.lockSoon(key(1), Strength.UPDATE, RouteTest::clash);
         other.lockSoon(key(2), Strength.UPDATE, RouteTest::clash);
 
         follower.rollback(other);
 
         assertThat(holder.lock(key(2), Strength.UPDATE, Wait.BLOCK)).isTrue();
+    }
+
+    @Test
+    void locksAreFree_whenTheCommitOrUnlockHasReturned() {
+        var name = new SessionLocks.Name(1, false);
+        var there = follower.newSession(1);
+        var here = leader.newSession(2);
+        for (int i = 0; i < 200; i++) {
+            var writer = begin(follower);
+            writer.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+            follower.commit(writer);
+            var next = begin(leader);
+            assertThat(next.lock(key(1), Strength.UPDATE, Wait.NEVER)).isTrue();
+            leader.rollback(next);
+            for (var session : List.of(there, here)) {
+                assertThat(session.take(name, false, false, Wait.NEVER, 0, () -> {})).isTrue();
+                session.keep(Map.of(name, new SessionLocks.Kept(false, false)));
+            }
+        }
+    }
+
+    /// This test renews no lease, as a node that is frozen.
+    @Test
+    void aSilentNode_losesItsLocks_andCannotCommit() throws Exception {
+        var frozen = follower.begin(Isolation.READ_COMMITTED, false, 0, follower.newSession(1));
+        frozen.beginStatement(true);
+        frozen.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        frozen.put(key(2), new byte[] {1});
+        var other = leader.begin(Isolation.READ_COMMITTED, false, 0, leader.newSession(2));
+        other.beginStatement(true);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var waiting = threads.submit(() -> other.lock(key(1), Strength.UPDATE, Wait.BLOCK));
+            while (other.awaitedLock() == null && !waiting.isDone()) {
+                Thread.onSpinWait();
+            }
+            assertThat(leader.lockOwners().blockers(2)).containsExactly(1);
+            assertThat(waiting.get()).isTrue();
+        }
+        leader.commit(other);
+        assertThatThrownBy(() -> follower.commit(frozen))
+                .isInstanceOf(SqlException.class)
+                .hasMessageContaining("could not serialize");
+        assertThat(begin(leader).getCommitted(key(2))).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, Feature.NEWEST_FORMAT})
+    void aSavepoint_givesBackLaterLocks_inEveryFormat(int format) {
+        first.setFormat(format);
+        second.setFormat(format);
+        var there = writer(follower);
+        there.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        int mark = there.mark();
+        there.lock(key(2), Strength.UPDATE, Wait.BLOCK);
+        there.rollbackTo(mark);
+        var here = begin(leader);
+        assertThat(here.lock(key(2), Strength.UPDATE, Wait.BLOCK)).isTrue();
+        assertThat(here.lock(key(1), Strength.UPDATE, Wait.NEVER)).isFalse();
     }
 }

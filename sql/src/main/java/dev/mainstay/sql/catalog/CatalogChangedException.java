@@ -8,7 +8,7 @@ public final class CatalogChangedException extends RuntimeException {
 
     @Serial private static final long serialVersionUID = 1;
 
-    CatalogChangedException() {
+    public CatalogChangedException() {
         super("changed meanwhile", null, false, false);
     }
 }

@@ -75,20 +75,46 @@ public final class CatalogEditor {
         return (int) (CatalogKeys.FIRST_OID - 1 + database.take(CatalogKeys.OIDS.bytes(), 1));
     }
 
-    /// Waits for others that change this object; [CatalogChangedException] if one of them has.
-    public void checkCurrent(CatalogObject object) {
-        lock(object.key());
+    /// The catalog as the statement found it.
+    public Snapshot original() {
+        return before;
     }
 
-    private void lock(Key key) {
-        transaction.lock(key.bytes(), Strength.UPDATE, Wait.BLOCK);
+    /// The newest catalog that this node has, without this transaction's changes.
+    public Snapshot newestCommitted() {
+        var reader = database.begin(Transaction.Isolation.READ_COMMITTED, true, 0);
+        try {
+            reader.beginStatement(false);
+            return session.committed(reader);
+        } finally {
+            database.rollback(reader);
+        }
+    }
+
+    /// The objects that others have made or changed between the snapshot and `newest`.
+    public List<CatalogObject> changedIn(Snapshot newest) {
+        var seen = session.committed(transaction);
+        return seen.epoch() == newest.epoch()
+                ? List.of()
+                : newest.objects().stream()
+                        .filter(object -> !object.equals(seen.byKey().get(object.key())))
+                        .toList();
+    }
+
+    /// Waits for those who hold a conflicting lock on an object; [CatalogChangedException] if
+    /// anybody else has changed the object since the snapshot.
+    public void lock(CatalogObject object, Strength strength) {
+        lock(object.key(), strength);
+    }
+
+    private void lock(Key key, Strength strength) {
+        transaction.lock(key.bytes(), strength, Wait.BLOCK);
         var newest = transaction.getNewest(key.bytes());
         if (newest != null && newest.revision() == 0) {
             return;
         }
         var seen = transaction.getCommitted(key.bytes());
-        if ((newest == null ? 0 : newest.revision()) != (seen == null ? 0 : seen.revision())
-                && !touchedHere(key)) {
+        if (!(seen == null ? newest == null : seen.isSame(newest)) && !touchedHere(key)) {
             throw new CatalogChangedException();
         }
     }
@@ -102,7 +128,7 @@ public final class CatalogEditor {
     public void put(CatalogObject object) {
         var key = object.key();
         var value = StoredForm.encode(object, database::require);
-        lock(key);
+        lock(key, Strength.NO_KEY_UPDATE);
         var known = objects.put(key, object);
         claim(known, object);
         write(key, value);
@@ -110,7 +136,7 @@ public final class CatalogEditor {
 
     public void drop(CatalogObject object) {
         var key = object.key();
-        lock(key);
+        lock(key, Strength.UPDATE);
         objects.remove(key);
         claim(object, null);
         write(key, BuiltIn.all().containsKey(key) ? StoredForm.absent() : null);
@@ -135,15 +161,25 @@ public final class CatalogEditor {
         var fresh = Names.of(next);
         for (var name : old) {
             if (!fresh.contains(name)) {
+                transaction.lock(name.bytes(), Strength.UPDATE, Wait.BLOCK);
                 transaction.delete(name.bytes());
             }
         }
         for (var name : fresh) {
             if (!old.contains(name)) {
+                transaction.lock(name.bytes(), Strength.UPDATE, Wait.BLOCK);
+                if (isTakenByOthers(name.bytes())) {
+                    throw new CatalogChangedException();
+                }
                 transaction.expectAbsent(name.bytes());
                 transaction.put(name.bytes(), NOTHING);
             }
         }
+    }
+
+    private boolean isTakenByOthers(byte[] name) {
+        var newest = transaction.getNewest(name);
+        return newest != null && newest.revision() != 0 && transaction.getCommitted(name) == null;
     }
 
     /// Waits for others that are about to make something of this name; true if one has made it.

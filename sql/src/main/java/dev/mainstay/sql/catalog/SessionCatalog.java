@@ -54,13 +54,13 @@ public final class SessionCatalog {
         long change = ByteBuffer.wrap(row.value()).getLong(row.offset());
         var known = own;
         if (known == null || known.change != change || known.base != committed.epoch()) {
-            known = new Own(change, committed.epoch(), withOwn(transaction, committed, change));
+            known = new Own(change, committed.epoch(), withOwn(transaction, committed));
             own = known;
         }
         return known.snapshot;
     }
 
-    private Snapshot withOwn(Transaction transaction, Snapshot committed, long change) {
+    private Snapshot withOwn(Transaction transaction, Snapshot committed) {
         var objects = new HashMap<>(committed.byKey());
         for (var key : touched) {
             var row = transaction.get(key.bytes());
@@ -74,7 +74,13 @@ public final class SessionCatalog {
                 objects.put(key, object);
             }
         }
-        return Snapshot.of(objects, -change);
+        // No other snapshot has this epoch, not even one with the same changes over another base.
+        return Snapshot.of(objects, -CHANGES.incrementAndGet());
+    }
+
+    /// What was committed before the transaction's view, without its own changes.
+    Snapshot committed(Transaction transaction) {
+        return store.committed(transaction);
     }
 
     boolean hasTouched(Transaction transaction, Key key) {

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.TableLock;
 
 /// ALTER TABLE and its like: each action changes a draft of the descriptor; what the rows need is
 /// done once, at the end.
@@ -62,11 +63,11 @@ final class AlterTable {
                                 AlterTableCmd.ColumnOptions _,
                                 AlterTableCmd.ClusterOn _,
                                 AlterTableCmd.RelOptions _ ->
-                                Ddl.SHARE_UPDATE_EXCLUSIVE;
+                                TableLock.SHARE_UPDATE_EXCLUSIVE;
                         case AlterTableCmd.AddConstraint(var constraint)
                                 when constraint.fk() != null ->
-                                Ddl.SHARE_ROW_EXCLUSIVE;
-                        default -> Ddl.ACCESS_EXCLUSIVE;
+                                TableLock.SHARE_ROW_EXCLUSIVE;
+                        default -> TableLock.ACCESS_EXCLUSIVE;
                     };
             strongest = Math.max(strongest, mode);
         }

@@ -30,7 +30,7 @@ final class Comments {
         }
         var known = ddl.view().comment(node.catalog(), node.object(), node.column());
         if (known != null) {
-            ddl.editor.drop(new Comment(node.catalog(), node.object(), node.column(), known));
+            ddl.drop(new Comment(node.catalog(), node.object(), node.column(), known));
         }
     }
 

@@ -15,6 +15,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -38,7 +39,7 @@ final class CreateIndex {
         ddl.permissions().checkOwner(found);
         ddl.permissions().checkCreate(found.relation().namespace());
         var table = found.relation();
-        ddl.lock(table, Ddl.SHARE);
+        ddl.lock(table, TableLock.SHARE);
         ddl.checkUnused(table, "CREATE INDEX");
         var given = statement.idxname();
         if (given != null

@@ -15,7 +15,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.function.session.Cluster;
-import dev.mainstay.sql.txn.Transaction.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,32 +25,32 @@ import org.jspecify.annotations.Nullable;
 /// find and name things.
 final class Ddl {
 
-    /// Table locks by PostgreSQL's numbers.
-    static final int SHARE = 5;
-
-    static final int SHARE_ROW_EXCLUSIVE = 6;
-    static final int ACCESS_EXCLUSIVE = 8;
-
     /// Checks that wait for the commit do without the index.
     static final String DROP_INDEX = "DROP INDEX";
 
-    static final int SHARE_UPDATE_EXCLUSIVE = 4;
-
     final DdlContext context;
     final CatalogEditor editor;
+    final ObjectLocks locks;
 
     private final List<Notice> notices = new ArrayList<>(0);
 
     Ddl(DdlContext context, CatalogEditor editor) {
         this.context = context;
         this.editor = editor;
+        locks = new ObjectLocks(context.transaction(), editor);
     }
 
     Snapshot view() {
         return editor.view();
     }
 
+    void drop(CatalogObject object) {
+        locks.beforeDrop(object);
+        editor.drop(object);
+    }
+
     void put(CatalogObject object) {
+        locks.beforePut(object);
         if (object instanceof Relation relation) {
             beginStorage(relation);
         }
@@ -318,8 +317,7 @@ final class Ddl {
     /// Takes the lock of a relation that the statement is about to change.
     void lock(Relation relation, int mode) {
         checkChangeable(relation.oid(), relation.name());
-        context.transaction().lockTable(relation.oid(), relation.key().bytes(), mode, Wait.BLOCK);
-        editor.checkCurrent(relation);
+        locks.lock(relation, mode);
     }
 
     /// 55006 if this transaction still writes or checks rows by the table as it is.

@@ -5,7 +5,6 @@ import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.Transaction.Isolation;
 import java.util.function.ToLongFunction;
 
 /// Carries out statements that change the catalog, as part of their transaction.
@@ -32,6 +31,7 @@ public final class DdlExecutor {
     private static long run(DdlContext context, ToLongFunction<Ddl> work) {
         var transaction = context.transaction();
         int mark = transaction.mark();
+        boolean mayRestart = transaction.tables().isSnapshotReplaceable();
         while (true) {
             var path = context.env().catalog();
             var before =
@@ -50,12 +50,13 @@ public final class DdlExecutor {
                 ddl.sendNotices();
                 throw e;
             } catch (CatalogChangedException _) {
-                transaction.rollbackTo(mark);
-                if (transaction.isolation() != Isolation.READ_COMMITTED) {
+                transaction.restartAt(mark);
+                if (!mayRestart) {
                     throw new SqlException(
                             SqlState.T_R_SERIALIZATION_FAILURE,
                             "could not serialize access due to concurrent update");
                 }
+                transaction.tables().deferSnapshot();
                 transaction.beginStatement(true);
             }
         }

@@ -200,7 +200,7 @@ final class Domains {
             throw domain == null ? Errors.noType(name) : Errors.wrongKind(name, "a domain");
         }
         ddl.permissions().checkOwner(domain);
-        ddl.editor.checkCurrent(domain);
+        ddl.locks.lockExclusively(domain);
         var checks = new ArrayList<>(domain.checks());
         switch (statement.subtype()) {
             case 'T' -> {

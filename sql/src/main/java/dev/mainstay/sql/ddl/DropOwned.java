@@ -100,7 +100,7 @@ final class DropOwned {
                             .grants();
         }
         if (left.isEmpty() && grants.column() != 0) {
-            ddl.editor.drop(grants);
+            ddl.drop(grants);
         } else {
             ddl.put(new Grants(grants.catalog(), grants.object(), grants.column(), left));
         }
@@ -124,7 +124,7 @@ final class DropOwned {
     private void revoke(DefaultGrants grants) {
         var left = left(grants.list());
         if (roles.contains(grants.role()) || (left.isEmpty() && grants.namespace() != 0)) {
-            ddl.editor.drop(grants);
+            ddl.drop(grants);
         } else if (left.size() < grants.list().size()) {
             ddl.put(new DefaultGrants(grants.role(), grants.namespace(), grants.kind(), left));
         }

@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.system.Dependencies;
 import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -69,7 +70,7 @@ final class DropStatements {
         for (var trigger : found.relation().triggers()) {
             if (trigger.name().equals(names.getLast())) {
                 ddl.permissions().checkOwner(found, "relation");
-                ddl.lock(found.relation(), Ddl.ACCESS_EXCLUSIVE);
+                ddl.lock(found.relation(), TableLock.ACCESS_EXCLUSIVE);
                 return new Node(BuiltIn.CLASS_TRIGGER, trigger.oid(), 0);
             }
         }

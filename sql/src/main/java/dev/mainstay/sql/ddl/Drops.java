@@ -14,6 +14,7 @@ import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,8 +90,24 @@ final class Drops {
                 tables.put(relation.oid(), relation);
             }
         }
+        for (var relation : List.copyOf(tables.values())) {
+            // A foreign key binds the writers of the referenced table too.
+            boolean isGone = gone.contains(Dependencies.relation(relation.oid(), 0));
+            for (var constraint : relation.constraints()) {
+                var parent =
+                        constraint.foreign() == null
+                                ? null
+                                : ddl.view().relation(constraint.foreign().table());
+                if (parent != null
+                        && (isGone
+                                || gone.contains(
+                                        new Node(BuiltIn.CLASS_CONSTRAINT, constraint.oid(), 0)))) {
+                    tables.putIfAbsent(parent.oid(), parent);
+                }
+            }
+        }
         for (var relation : tables.values()) {
-            ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+            ddl.lock(relation, TableLock.ACCESS_EXCLUSIVE);
             if (changing.contains(relation.oid())) {
                 ddl.checkUnused(relation, command(relation, nodes));
             }
@@ -141,26 +158,26 @@ final class Drops {
             case BuiltIn.CLASS_TYPE -> {
                 var type = ddl.view().userType(node.object());
                 if (type != null) {
-                    ddl.editor.drop(type);
+                    ddl.drop(type);
                 }
             }
             case BuiltIn.CLASS_NAMESPACE -> {
                 var namespace = ddl.view().namespace(node.object());
                 if (namespace != null) {
-                    ddl.editor.drop(namespace);
+                    ddl.drop(namespace);
                 }
             }
             case BuiltIn.CLASS_EXTENSION -> {
                 for (var object : List.copyOf(ddl.view().objects())) {
                     if (object instanceof Extension extension && extension.oid() == node.object()) {
-                        ddl.editor.drop(extension);
+                        ddl.drop(extension);
                     }
                 }
             }
             case BuiltIn.CLASS_PROCEDURE -> {
                 var routine = ddl.view().routine(node.object());
                 if (routine != null) {
-                    ddl.editor.drop(routine);
+                    ddl.drop(routine);
                 }
             }
             case BuiltIn.CLASS_TRIGGER -> trigger(node.object());
@@ -177,7 +194,7 @@ final class Drops {
             return;
         }
         changed.remove(oid);
-        ddl.editor.drop(relation);
+        ddl.drop(relation);
         if (relation.storage() != 0) {
             ddl.rewrite().discard(ddl.work(), relation.storage());
         }
@@ -302,7 +319,7 @@ final class Drops {
             if (about != null
                     && (gone.contains(about)
                             || gone.contains(new Node(about.catalog(), about.object(), 0)))) {
-                ddl.editor.drop(object);
+                ddl.drop(object);
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Casts;
 import dev.mainstay.sql.function.Operators;
+import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,7 +111,7 @@ final class ForeignKeys {
             throw Errors.invalidTable(
                     "constraints on temporary tables may reference only temporary tables");
         }
-        ddl.lock(parent, Ddl.SHARE_ROW_EXCLUSIVE);
+        ddl.lock(parent, TableLock.SHARE_ROW_EXCLUSIVE);
         // Whoever waits to delete from it has planned without this key, and must plan again.
         ddl.put(parent);
         return parent;
@@ -217,14 +218,14 @@ final class ForeignKeys {
                             || refersTo(constraint, table, changed))) {
                 ddl.lock(
                         Objects.requireNonNull(ddl.view().relation(key.table())),
-                        Ddl.SHARE_ROW_EXCLUSIVE);
+                        TableLock.SHARE_ROW_EXCLUSIVE);
                 found.add(new Owned(table.oid(), constraint));
             }
         }
         for (var child : ddl.view().referencing(table.oid())) {
             for (var constraint : child.constraints()) {
                 if (child.oid() != table.oid() && refersTo(constraint, table, changed)) {
-                    ddl.lock(child, Ddl.SHARE_ROW_EXCLUSIVE);
+                    ddl.lock(child, TableLock.SHARE_ROW_EXCLUSIVE);
                     found.add(new Owned(child.oid(), constraint));
                 }
             }

@@ -225,7 +225,7 @@ final class Grantings {
                     new Grants(
                             target.catalog(), target.object(), target.column(), changed.grants()));
         } else if (known != null) {
-            ddl.editor.drop(known);
+            ddl.drop(known);
         }
     }
 
@@ -349,7 +349,7 @@ final class Grantings {
         if (!list.equals(standard)) {
             ddl.put(new DefaultGrants(role, schema, kind, list));
         } else if (known != null) {
-            ddl.editor.drop(known);
+            ddl.drop(known);
         }
     }
 }

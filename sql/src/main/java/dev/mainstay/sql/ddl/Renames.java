@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,7 @@ final class Renames {
             throw Errors.noRelation(table);
         }
         ddl.permissions().checkOwner(found);
-        ddl.lock(found.relation(), Ddl.ACCESS_EXCLUSIVE);
+        ddl.lock(found.relation(), TableLock.ACCESS_EXCLUSIVE);
         new Triggers(ddl).rename(found.relation(), names.getLast(), statement.newname());
     }
 
@@ -96,7 +97,7 @@ final class Renames {
         var relation = found.relation();
         ddl.permissions().checkOwner(found);
         ddl.permissions().checkCreate(relation.namespace());
-        ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+        ddl.lock(relation, TableLock.ACCESS_EXCLUSIVE);
         var name = statement.newname();
         new NewRelations(ddl).exists(relation.namespace(), name, false);
         var index = found.index();
@@ -137,7 +138,7 @@ final class Renames {
         }
         var relation = found.relation();
         ddl.permissions().checkOwner(found);
-        ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+        ddl.lock(relation, TableLock.ACCESS_EXCLUSIVE);
         var old = String.valueOf(statement.subname());
         var column = relation.column(old);
         if (column == null) {
@@ -165,7 +166,7 @@ final class Renames {
         }
         var relation = found.relation();
         ddl.permissions().checkOwner(found);
-        ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+        ddl.lock(relation, TableLock.ACCESS_EXCLUSIVE);
         var old = String.valueOf(statement.subname());
         var constraint = relation.constraint(old);
         if (constraint == null) {
@@ -372,7 +373,7 @@ final class Renames {
             RelationKinds.check(found, type);
         }
         ddl.permissions().checkCreate(namespace);
-        ddl.lock(relation, Ddl.ACCESS_EXCLUSIVE);
+        ddl.lock(relation, TableLock.ACCESS_EXCLUSIVE);
         if (relation.namespace() == namespace) {
             return;
         }

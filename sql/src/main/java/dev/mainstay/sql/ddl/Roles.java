@@ -19,6 +19,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.util.LinkedHashMap;
@@ -151,7 +152,7 @@ final class Roles {
         var role = get(ddl.role(statement.role()));
         checkNotReserved(role.name());
         new RolePermissions(ddl).checkAlter(role, statement.options());
-        ddl.editor.checkCurrent(role);
+        ddl.editor.lock(role, Strength.NO_KEY_UPDATE);
         for (var option : statement.options()) {
             if (option.arg() instanceof DefElem.Roles(var roles)) {
                 for (var other : roles) {
@@ -222,10 +223,10 @@ final class Roles {
                         default -> false;
                     };
             if (isAbout) {
-                ddl.editor.drop(object);
+                ddl.drop(object);
             }
         }
-        ddl.editor.drop(role);
+        ddl.drop(role);
     }
 
     void grant(GrantRoleStmt statement) {
@@ -302,7 +303,7 @@ final class Roles {
         } else if (onlyAdmin) {
             ddl.put(new Membership(role, member, known.grantor(), false));
         } else {
-            ddl.editor.drop(known);
+            ddl.drop(known);
         }
     }
 
@@ -376,7 +377,7 @@ final class Roles {
         if (!values.isEmpty()) {
             ddl.put(new RoleSettings(database, role, values));
         } else if (known != null) {
-            ddl.editor.drop(known);
+            ddl.drop(known);
         }
     }
 }

@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +97,7 @@ final class Sequences {
         var found = ddl.get(name);
         var relation = get(name.text(), found);
         ddl.permissions().checkOwner(found);
-        ddl.lock(relation, Ddl.SHARE_ROW_EXCLUSIVE);
+        ddl.lock(relation, TableLock.SHARE_ROW_EXCLUSIVE);
         var options = new SequenceOptions(ddl, statement.options(), false);
         var changed = alter(relation, options);
         var owned = options.option("owned_by");
@@ -133,7 +134,7 @@ final class Sequences {
 
     /// Begins again with START, as for TRUNCATE … RESTART IDENTITY.
     void restart(Relation relation) {
-        ddl.lock(relation, Ddl.SHARE_ROW_EXCLUSIVE);
+        ddl.lock(relation, TableLock.SHARE_ROW_EXCLUSIVE);
         var restart = new DefElem(null, "restart", null, -1);
         ddl.put(alter(relation, new SequenceOptions(ddl, List.of(restart), false)));
     }

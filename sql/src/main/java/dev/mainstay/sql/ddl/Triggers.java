@@ -14,6 +14,7 @@ import dev.mainstay.sql.function.Procedures;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +39,7 @@ final class Triggers {
         var table = found.relation();
         checkBuilt(statement, found);
         AccessControl.checkAny(ddl.view(), ddl.owner(), table, "t");
-        ddl.lock(table, Ddl.SHARE_ROW_EXCLUSIVE);
+        ddl.lock(table, TableLock.SHARE_ROW_EXCLUSIVE);
         var columns = new ArrayList<Integer>();
         for (var name : statement.columns()) {
             var column = table.column(name);

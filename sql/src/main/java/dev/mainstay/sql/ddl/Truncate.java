@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.TriggerCalls;
 import dev.mainstay.sql.function.catalog.AccessControl;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class Truncate {
         }
         for (var table : tables.values()) {
             AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
-            ddl.lock(table, Ddl.ACCESS_EXCLUSIVE);
+            ddl.lock(table, TableLock.ACCESS_EXCLUSIVE);
             ddl.checkUnused(table, "TRUNCATE");
         }
         tables.values().forEach(table -> fire(table, true));

@@ -99,7 +99,7 @@ final class Types {
             throw Errors.wrongKind(name, "an enum");
         }
         ddl.permissions().checkOwner(type);
-        ddl.editor.checkCurrent(type);
+        ddl.locks.lockExclusively(type);
         checkLabel(statement.newVal());
         var old = statement.oldVal();
         if (old != null) {

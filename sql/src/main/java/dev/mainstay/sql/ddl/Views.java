@@ -18,6 +18,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ final class Views {
             throw Errors.wrongKind(known.name(), "a view");
         }
         ddl.permissions().checkOwner(new Ddl.Found(known, null));
-        ddl.lock(known, Ddl.ACCESS_EXCLUSIVE);
+        ddl.lock(known, TableLock.ACCESS_EXCLUSIVE);
         var draft = new RelationDraft(known);
         if (columns.size() < draft.columns.size()) {
             throw Errors.invalidTable("cannot drop columns from view");
@@ -259,7 +260,7 @@ final class Views {
             throw Errors.syntax(
                     "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together");
         }
-        ddl.lock(view, Ddl.ACCESS_EXCLUSIVE);
+        ddl.lock(view, TableLock.ACCESS_EXCLUSIVE);
         var draft = new RelationDraft(view);
         draft.isPopulated = !statement.skipData();
         var fresh = new Rebuild(ddl).empty(view, draft);

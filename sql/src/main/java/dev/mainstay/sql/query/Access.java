@@ -9,4 +9,16 @@ import java.util.Set;
 /// @param read columns by number, 0 for the whole row; with `r` alone some column is enough
 /// @param written columns that INSERT or UPDATE gives a value
 public record Access(
-        int relation, int asOwnerOf, String privileges, Set<Integer> read, Set<Integer> written) {}
+        int relation,
+        int asOwnerOf,
+        Purpose purpose,
+        String privileges,
+        Set<Integer> read,
+        Set<Integer> written) {
+    /// What decides the mode of the table's lock.
+    public enum Purpose {
+        READ,
+        LOCK_ROWS,
+        WRITE
+    }
+}

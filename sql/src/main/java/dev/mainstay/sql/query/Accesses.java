@@ -102,8 +102,7 @@ public final class Accesses {
         if (entry == query.resultEntry) {
             add(view.view(), level.asOwnerOf, letters(query), read, query.writtenColumns);
         } else {
-            var privileges = locks(query, entry) ? "rw" : "r";
-            found.add(new Access(view.view(), level.asOwnerOf, privileges, read, Set.of()));
+            addRead(view.view(), level.asOwnerOf, locks(query, entry), read);
         }
     }
 
@@ -111,8 +110,7 @@ public final class Accesses {
         var query = level.query;
         var read = level.read.get(entry - 1);
         if (entry != query.resultEntry) {
-            var privileges = locks(query, entry) ? "rw" : "r";
-            found.add(new Access(table.relation(), level.asOwnerOf, privileges, read, Set.of()));
+            addRead(table.relation(), level.asOwnerOf, locks(query, entry), read);
             return;
         }
         var conflict = query.onConflict;
@@ -157,7 +155,12 @@ public final class Accesses {
     private void add(
             int relation, int asOwnerOf, String letters, Set<Integer> read, Set<Integer> written) {
         var privileges = read.isEmpty() ? letters : letters + "r";
-        found.add(new Access(relation, asOwnerOf, privileges, read, written));
+        found.add(new Access(relation, asOwnerOf, Access.Purpose.WRITE, privileges, read, written));
+    }
+
+    private void addRead(int relation, int asOwnerOf, boolean locksRows, Set<Integer> read) {
+        var purpose = locksRows ? Access.Purpose.LOCK_ROWS : Access.Purpose.READ;
+        found.add(new Access(relation, asOwnerOf, purpose, locksRows ? "rw" : "r", read, Set.of()));
     }
 
     private static String letters(Query query) {

@@ -1,12 +1,15 @@
 package dev.mainstay.sql.sequence;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.StoredForm;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.Sequences;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.txn.Present;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,26 @@ public final class SessionSequences implements Sequences {
         return relation;
     }
 
+    /// Locks a sequence until the transaction ends, as PostgreSQL does, and answers its newest
+    /// definition: sequences are outside of snapshots.
+    private Relation locked(Relation seen) {
+        if (seen.session() != 0) {
+            return seen;
+        }
+        var transaction = env.service(Present.class).transaction();
+        var key = seen.key().bytes();
+        if (transaction.tables().use(seen.oid(), key, TableLock.ROW_EXCLUSIVE)) {
+            return seen;
+        }
+        var row = transaction.getNewest(key);
+        if (row != null
+                && StoredForm.decode(key, row.value(), row.offset()) instanceof Relation newest) {
+            return newest;
+        }
+        throw new SqlException(
+                SqlState.UNDEFINED_TABLE, "relation \"" + seen.name() + "\" does not exist");
+    }
+
     private void checkWritable(String function) {
         if ("on".equals(env.setting("transaction_read_only"))) {
             throw new SqlException(
@@ -62,8 +85,9 @@ public final class SessionSequences implements Sequences {
         return next(relation(sequence));
     }
 
-    private long next(Relation relation) {
+    private long next(Relation seen) {
         checkWritable("nextval");
+        var relation = locked(seen);
         long value = counting.next(relation);
         given.put(relation.oid(), value);
         lastUsed = relation.oid();
@@ -112,7 +136,7 @@ public final class SessionSequences implements Sequences {
         var relation = relation(sequence);
         checkWritable("setval");
         checkAllowed(relation, "w");
-        counting.set(relation, value, isCalled);
+        counting.set(locked(relation), value, isCalled);
         if (isCalled) {
             given.put(sequence, value);
         }

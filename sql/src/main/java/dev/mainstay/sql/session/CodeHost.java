@@ -72,7 +72,7 @@ final class CodeHost implements Host {
         }
         // What is read later must not see how variables change until then.
         @Nullable Object[] values = isLasting ? given.values().clone() : given.values();
-        var running = runner.start(compiled, values, false);
+        var running = runner.start(compiled, values);
         boolean isQuery = command.statement().stmt() instanceof SelectStmt;
         boolean isChange = running.isCounted() && !isQuery;
         if (running.columns() == null) {

@@ -18,6 +18,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.session.Engine.Prepared;
 import dev.mainstay.sql.txn.Proof;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Makes statements ready to run, and finds out what they take and give.
@@ -37,8 +38,11 @@ final class Compiler {
     /// @param variables of the function in whose code it stands, or null
     Compiled compile(Source source, List<Integer> types, @Nullable Variables variables) {
         var planned = planned(source.statement());
-        if (planned != null) {
-            return plan(source, planned, types, variables);
+        while (planned != null) {
+            var compiled = plan(source, planned, types, variables);
+            if (lockTables(Objects.requireNonNull(compiled.prepared()))) {
+                return compiled;
+            }
         }
         var columns =
                 switch (source.statement()) {
@@ -152,7 +156,25 @@ final class Compiler {
                 prepared.catalogEpoch() == context.view().epoch()
                         && !prepared.isOutdated()
                         && known.path().equals(context.view().searchPath());
-        return isCurrent ? known : null;
+        return isCurrent && lockTables(prepared) ? known : null;
+    }
+
+    /// Locks the tables of a statement, as PostgreSQL does when it parses or binds it. Afterwards
+    /// the statement sees what the earlier holders of those locks have committed, if its isolation
+    /// level allows. False if it must be planned again.
+    private boolean lockTables(Prepared prepared) {
+        var block = context.block;
+        if (block.isLocal() || block.isStandby()) {
+            block.keepSnapshot();
+            return true;
+        }
+        boolean isFixed = block.isSnapshotFixed() || context.isViewFixed();
+        if (!context.engine().claim(prepared, isFixed, context.work())) {
+            context.checkCanReplan();
+            return false;
+        }
+        block.keepSnapshot();
+        return !context.renewView() || prepared.catalogEpoch() == context.view().epoch();
     }
 
     private static boolean isSameShape(@Nullable List<Column> old, @Nullable List<Column> now) {

@@ -8,11 +8,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.routine.Calls;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.setting.Settings;
-import dev.mainstay.sql.txn.LocksInUse;
 import dev.mainstay.sql.txn.Present;
 import dev.mainstay.sql.txn.Proof;
+import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +40,7 @@ final class Context {
     final SessionEnv env;
     final SessionState state;
     final HeldLocks locks;
+    final SessionLocks sessionLocks;
     final Listening listening;
     final Inbox inbox;
     private final CommitWait commitWait = new CommitWait(this);
@@ -80,11 +80,14 @@ final class Context {
         this.state = new SessionState(this);
         this.settings = new Settings(state);
         this.role = new SessionRole(node.database(), settings);
-        this.block = new TransactionBlock(node.database(), settings, role);
+
+        this.sessionLocks = node.database().newSession(processId);
+        this.locks = new HeldLocks(this, sessionLocks);
+        this.block = new TransactionBlock(node.database(), settings, role, sessionLocks, locks);
         this.cancellation = new Cancellation(this::wake);
         this.catalog = new SessionCatalog(node.catalog());
         this.env = new SessionEnv(this);
-        this.locks = new HeldLocks(this);
+
         this.listening = new Listening(this);
         this.inbox = new Inbox(client::notifyLater);
         Present present = this::transaction;
@@ -99,7 +102,7 @@ final class Context {
         if (transaction != null) {
             transaction.cancel();
         }
-        locks.cancel();
+        sessionLocks.cancel();
     }
 
     Engine engine() {
@@ -144,6 +147,25 @@ final class Context {
             }
         }
         return error;
+    }
+
+    /// See [dev.mainstay.sql.txn.TablesInUse#renewView].
+    boolean renewView() {
+        boolean isRenewed = !isViewFixed && transaction().tables().renewView();
+        if (isRenewed) {
+            env.forgetCatalog();
+        }
+        return isRenewed;
+    }
+
+    /// DDL has changed a table since the snapshot: 40001 unless the statement can begin again with
+    /// a newer one.
+    void checkCanReplan() {
+        if (block.isSnapshotFixed() || isViewFixed) {
+            throw new SqlException(
+                    SqlState.T_R_SERIALIZATION_FAILURE,
+                    "could not serialize access due to concurrent update");
+        }
     }
 
     /// What [#leave] goes back to.
@@ -241,31 +263,18 @@ final class Context {
         }
     }
 
-    /// Any thread.
-    List<LocksInUse> locksInUse() {
-        var found = new ArrayList<>(locks.kept());
-        var transaction = block.begun();
-        if (transaction != null) {
-            found.add(node.database().locksInUse(transaction));
-        }
-        return found;
-    }
-
     /// The kind of lock that it waits for, as `pg_locks` calls it; null if it waits for none. Any
     /// thread.
     @Nullable String waitsFor() {
-        if (locks.isWaiting()) {
+        if (sessionLocks.awaited() != null) {
             return "advisory";
         }
         var transaction = block.begun();
-        var all =
-                transaction == null
-                        ? List.<LocksInUse.Lock>of()
-                        : node.database().locksInUse(transaction).all();
-        if (all.isEmpty() || all.getLast().isGranted()) {
+        var awaited = transaction == null ? null : transaction.awaitedLock();
+        if (awaited == null) {
             return null;
         }
-        return all.getLast().relation() == 0 ? "virtualxid" : "relation";
+        return awaited.relation() == 0 ? "virtualxid" : "relation";
     }
 
     void commit() {
@@ -273,7 +282,6 @@ final class Context {
         var copies = hasWritten ? commitWait.wanted() : null;
         var hasty = hasWritten ? commitWait.hasty() : null;
         long made = portals.made();
-        locks.endTransaction();
         try {
             portals.commit();
             TemporarySchema.finish(this);
@@ -292,6 +300,7 @@ final class Context {
             listening.rollback();
             throw e;
         } finally {
+            locks.endTransaction();
             madeBefore = made;
         }
         node.counters().commits.increment();
@@ -307,9 +316,9 @@ final class Context {
         }
         try {
             portals.rollback();
-            locks.endTransaction();
         } finally {
             block.rollback();
+            locks.endTransaction();
             listening.rollback();
             madeBefore = portals.made();
         }
@@ -326,7 +335,6 @@ final class Context {
         }
         if (!block.hasSavepoints()) {
             portals.rollback();
-            locks.endTransaction();
         }
         block.fail();
     }

@@ -71,8 +71,10 @@ final class CopyCommand {
             var numbers = columns(statement, table).stream().map(Relation.Column::number).toList();
             AccessControl.checkInsert(context.view(), context.state.currentRole(), table, numbers);
             if (context.transaction().relyOnTable(table.oid(), table.key().bytes())) {
+                context.renewView();
                 return table;
             }
+            context.checkCanReplan();
             context.beginStatement(true);
         }
     }

@@ -61,8 +61,11 @@ public interface Engine {
     @Nullable Object[] evaluate(
             Source source, List<Expression> expressions, List<Integer> types, Work work);
 
-    /// Locks the tables that it writes; false if one has changed since it was planned.
-    boolean claim(Prepared prepared, Work work);
+    /// Takes the table locks that a statement needs. False if DDL has changed one of its tables
+    /// since the snapshot.
+    ///
+    /// @param mayReadOld whether such a change does not matter for a table that is only read
+    boolean claim(Prepared prepared, boolean mayReadOld, Work work);
 
     /// Begins to run it. A statement without columns gives an empty row for each that it changed.
     Rows run(Prepared prepared, @Nullable Object[] arguments, Work work);

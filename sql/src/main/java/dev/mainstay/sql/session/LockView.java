@@ -1,25 +1,23 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.BuiltIn;
-import dev.mainstay.sql.function.session.AdvisoryLocks.LockNumber;
-import dev.mainstay.sql.txn.LocksInUse;
+import dev.mainstay.sql.txn.SessionLocks;
+import dev.mainstay.sql.txn.ShownLock;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_locks`: the locks of this node's sessions. Reading takes none. Who waits for a row waits for
-/// the end of the transaction that has it, and is shown so.
+/// `pg_locks`: the locks of this node's sessions, and on the leader those of other nodes' sessions
+/// too. A session that waits for a row is shown as waiting for the transaction that has the row.
 final class LockView {
-
     private static final long EPOCH_MILLIS = 946_684_800_000L;
 
     /// The oid of `pg_locks`.
     private static final long VIEW = 12_073;
-
-    private static final int SHARE = 5;
-    private static final int EXCLUSIVE = 7;
 
     private static final String[] MODES = {
         "",
@@ -35,51 +33,54 @@ final class LockView {
 
     private final Sessions sessions;
     private final List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-
     private final int reader;
 
     /// @param reader the process that looks: as in PostgreSQL, it sees itself look. 0 for one on
-    ///   another node
+    ///   another node, which asks every node for its own sessions
     LockView(Sessions sessions, int reader) {
         this.sessions = sessions;
         this.reader = reader;
     }
 
     List<Map<String, @Nullable Object>> rows() {
-        for (var session : sessions.open()) {
-            int process = session.processId();
-            if (session.locksInUse().isEmpty()) {
-                continue;
-            }
-            add("virtualxid", process, MODES[EXCLUSIVE], 0).put("virtualxid", transaction(process));
-            session.locks().forEach((number, mode) -> advisory(process, number, mode));
-            for (var locks : session.locksInUse()) {
-                locks.all().forEach(lock -> add(process, lock));
-            }
-        }
+        var owners = sessions.database().lockOwners();
+        var locks = new ArrayList<>(owners.show());
         if (reader != 0) {
-            add("relation", reader, MODES[1], 0).put("relation", VIEW);
+            locks.addAll(owners.showForeign(pid -> Sessions.nodeOf(pid) != sessions.node()));
+        }
+        var active = new TreeSet<Integer>();
+        sessions.open().stream()
+                .filter(Session::hasTransaction)
+                .forEach(session -> active.add(session.processId()));
+        locks.stream().filter(lock -> !lock.isAdvisory()).forEach(l -> active.add(l.session()));
+        for (int process : active) {
+            add("virtualxid", process, TableLock.EXCLUSIVE, 0)
+                    .put("virtualxid", transaction(process));
+        }
+        locks.forEach(this::add);
+        if (reader != 0) {
+            add("relation", reader, TableLock.ACCESS_SHARE, 0).put("relation", VIEW);
         }
         return rows;
     }
 
-    private void add(int process, LocksInUse.Lock lock) {
+    private void add(ShownLock lock) {
         if (lock.relation() != 0) {
-            add("relation", process, MODES[lock.mode()], lock.sinceMillis())
+            add("relation", lock.session(), lock.request().mode(), lock.sinceMillis())
                     .put("relation", Integer.toUnsignedLong(lock.relation()));
-            return;
+        } else if (lock.isAdvisory()) {
+            int mode = SessionLocks.isShared(lock) ? TableLock.SHARE : TableLock.EXCLUSIVE;
+            var name = SessionLocks.Name.of(lock);
+            var row = add("advisory", lock.session(), mode, lock.sinceMillis());
+            row.put("classid", name.number() >>> 32);
+            row.put("objid", name.number() & 0xFFFF_FFFFL);
+            row.put("objsubid", (short) (name.isPair() ? 2 : 1));
+        } else {
+            for (int blocker : sessions.blockers(lock.session())) {
+                add("virtualxid", lock.session(), TableLock.SHARE, lock.sinceMillis())
+                        .put("virtualxid", transaction(blocker));
+            }
         }
-        for (int blocker : sessions.blockers(process)) {
-            add("virtualxid", process, MODES[SHARE], lock.sinceMillis())
-                    .put("virtualxid", transaction(blocker));
-        }
-    }
-
-    private void advisory(int process, LockNumber number, String mode) {
-        var row = add("advisory", process, mode, 0);
-        row.put("classid", number.number() >>> 32);
-        row.put("objid", number.number() & 0xFFFF_FFFFL);
-        row.put("objsubid", (short) (number.isPair() ? 2 : 1));
     }
 
     private static String transaction(int process) {
@@ -87,13 +88,13 @@ final class LockView {
     }
 
     private Map<String, @Nullable Object> add(
-            String type, int process, String mode, long sinceMillis) {
+            String type, int process, int mode, long sinceMillis) {
         var row = new HashMap<String, @Nullable Object>();
         row.put("locktype", type);
         row.put("database", type.equals("virtualxid") ? null : (Object) (long) BuiltIn.DATABASE);
         row.put("virtualtransaction", transaction(process));
         row.put("pid", process);
-        row.put("mode", mode);
+        row.put("mode", MODES[mode]);
         row.put("granted", sinceMillis == 0);
         row.put("fastpath", false);
         row.put("waitstart", sinceMillis == 0 ? null : (sinceMillis - EPOCH_MILLIS) * 1_000);

@@ -3,21 +3,15 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.ast.SessionStmt.ConstraintsSetStmt;
 import dev.mainstay.sql.ast.SessionStmt.DiscardMode;
 import dev.mainstay.sql.ast.SessionStmt.DiscardStmt;
-import dev.mainstay.sql.ast.SessionStmt.LockStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// DISCARD, LOCK and SET CONSTRAINTS.
+/// DISCARD, SET CONSTRAINTS, CHECKPOINT and LOAD.
 final class MaintenanceCommands {
-
-    /// The weakest lock of a table that only writers need.
-    private static final int ROW_EXCLUSIVE = 3;
 
     /// The role `pg_checkpoint`.
     private static final int CHECKPOINT = 4544;
@@ -48,51 +42,17 @@ final class MaintenanceCommands {
         return Running.done(CommandTag.of(statement));
     }
 
-    Running lock(LockStmt statement) {
-        if (!context.block.isOpen()) {
-            throw TransactionCommands.notInBlock("LOCK TABLE");
-        }
-        if (statement.mode() > ROW_EXCLUSIVE) {
-            context.block.checkNotStandby("LOCK TABLE");
-        }
-        context.beginStatement(true);
-        for (var name : statement.relations()) {
-            var relation = context.engine().relation(name, context.work());
-            checkMayLock(relation, statement.mode());
-            var wait = statement.nowait() ? Wait.NEVER : Wait.BLOCK;
-            // A standby's locks keep nobody out.
-            if (!context.state.isStandby()
-                    && !context.transaction()
-                            .lockTable(
-                                    relation.oid(),
-                                    relation.key().bytes(),
-                                    statement.mode(),
-                                    wait)) {
-                throw new SqlException(
-                        SqlState.LOCK_NOT_AVAILABLE,
-                        "could not obtain lock on relation \"" + relation.name() + "\"");
-            }
-        }
-        return Running.done("LOCK TABLE");
-    }
-
-    /// The stronger the lock, the more one must be allowed to do with the table.
-    private void checkMayLock(Relation relation, int mode) {
-        var privileges = mode == 1 ? "r" : mode == ROW_EXCLUSIVE ? "awdD" : "wdD";
-        AccessControl.checkAny(
-                context.work().env().catalog(), context.state.currentRole(), relation, privileges);
-    }
-
     /// What becomes immediate is checked now.
     Running setConstraints(ConstraintsSetStmt statement) {
-        if (!context.block.isOpen()) {
+        if (!context.block.isOpen() && !context.isOneOfMany && !context.isInside()) {
             context.warn(
                     SqlState.NO_ACTIVE_SQL_TRANSACTION,
                     "SET CONSTRAINTS can only be used in transaction blocks");
         }
+        context.beginStatement(true);
         var constraints = new TreeSet<Integer>();
         for (var name : statement.constraints()) {
-            constraints.add(deferrable(name));
+            constraints.addAll(deferrable(name));
         }
         context.work()
                 .transaction()
@@ -101,7 +61,8 @@ final class MaintenanceCommands {
         return Running.done("SET CONSTRAINTS");
     }
 
-    private int deferrable(RangeVar name) {
+    /// All constraints of this name in the first schema that has one.
+    private List<Integer> deferrable(RangeVar name) {
         var catalog = context.work().env().catalog();
         var path = catalog.searchPath();
         var schema = name.schemaname();
@@ -109,13 +70,14 @@ final class MaintenanceCommands {
             var namespace = catalog.namespace(schema);
             path = namespace == null ? List.of() : List.of(namespace.oid());
         }
+        var found = new ArrayList<Integer>();
         for (int namespace : path) {
             for (var relation : catalog.relations()) {
                 for (var trigger : relation.triggers()) {
                     if (relation.namespace() == namespace
                             && trigger.isDeferrable()
                             && trigger.name().equals(name.relname())) {
-                        return trigger.oid();
+                        found.add(trigger.oid());
                     }
                 }
                 for (var constraint : relation.constraints()) {
@@ -126,9 +88,12 @@ final class MaintenanceCommands {
                                     SqlState.WRONG_OBJECT_TYPE,
                                     "constraint \"" + name.relname() + "\" is not deferrable");
                         }
-                        return constraint.oid();
+                        found.add(constraint.oid());
                     }
                 }
+            }
+            if (!found.isEmpty()) {
+                return found;
             }
         }
         throw new SqlException(

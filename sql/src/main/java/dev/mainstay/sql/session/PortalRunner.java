@@ -79,7 +79,7 @@ final class PortalRunner {
         try {
             var compiled = compiler.compile(source, List.of());
             long begun = System.nanoTime();
-            var running = runner.start(compiled, Session.NO_ARGUMENTS, false);
+            var running = runner.start(compiled, Session.NO_ARGUMENTS);
             try {
                 long rows = send(running);
                 count(source, System.nanoTime() - begun, rows);

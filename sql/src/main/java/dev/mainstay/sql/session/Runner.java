@@ -23,7 +23,7 @@ final class Runner {
     private final SettingCommands settings;
     private final TransactionCommands transactions;
     private final CursorCommands cursors;
-    private final Compiler compiler;
+
     private final PreparedCommands prepared;
     private final ExplainCommand explain;
     private final MaintenanceCommands maintenance;
@@ -31,7 +31,7 @@ final class Runner {
     private final Functions functions;
 
     Runner(Context context, Compiler compiler) {
-        this.compiler = compiler;
+
         this.context = context;
         this.settings = new SettingCommands(context);
         this.transactions = new TransactionCommands(context);
@@ -46,14 +46,9 @@ final class Runner {
     }
 
     Running start(Compiled compiled, @Nullable Object[] arguments) {
-        return start(compiled, arguments, true);
-    }
-
-    /// @param isTold whether somebody knows the columns already, so that they must stay as they are
-    Running start(Compiled compiled, @Nullable Object[] arguments, boolean isTold) {
         return switch (compiled.source().statement()) {
             case PreparableStmt statement when compiled.isPlanned() ->
-                    query(compiled, statement, arguments, isTold);
+                    query(compiled, statement, arguments);
             case SessionStmt statement -> session(compiled, statement, arguments);
             case ObjectStmt.DoStmt block ->
                     placed(
@@ -77,24 +72,11 @@ final class Runner {
     }
 
     private Running query(
-            Compiled known,
-            PreparableStmt statement,
-            @Nullable Object[] arguments,
-            boolean isTold) {
-        var compiled = known;
+            Compiled compiled, PreparableStmt statement, @Nullable Object[] arguments) {
         var plan = planOf(compiled);
         context.block.use();
         if (!plan.isReadOnly()) {
             context.block.checkWritable(CommandTag.of(statement));
-            while (!context.engine().claim(plan, context.work())) {
-                // DDL was faster, and is over.
-                compiled =
-                        isTold
-                                ? compiler.refresh(compiled)
-                                : compiler.compile(
-                                        known.source(), known.types(), known.variables());
-                plan = planOf(compiled);
-            }
         }
         var rows = context.engine().run(plan, arguments, context.work());
         var tag =
@@ -144,7 +126,7 @@ final class Runner {
                 yield Running.done("NOTIFY");
             }
             case SessionStmt.DiscardStmt discard -> maintenance.discard(discard);
-            case SessionStmt.LockStmt lock -> maintenance.lock(lock);
+            case SessionStmt.LockStmt lock -> new LockCommand(context).run(lock);
             case SessionStmt.ConstraintsSetStmt set -> maintenance.setConstraints(set);
             case SessionStmt.WaitStmt wait -> new WaitCommand(context).run(wait);
             case SessionStmt.CheckPointStmt _ -> maintenance.checkpoint();

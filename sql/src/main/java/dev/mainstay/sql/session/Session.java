@@ -11,7 +11,6 @@ import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Backends;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.sql.setting.Settings;
-import dev.mainstay.sql.txn.LocksInUse;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +210,7 @@ public final class Session implements AutoCloseable {
         context.node.counters().failed(explained);
         portals.forgetAttempt();
         context.fail();
+        checkLocks();
         return explained;
     }
 
@@ -257,24 +257,25 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    HeldLocks locks() {
-        return context.locks;
+    /// Ends the session if it has lost an advisory lock. Any thread.
+    void checkLocks() {
+        if (context.locks.mustEndSession()) {
+            terminate();
+        }
     }
 
     void addTo(Activities.Times times) {
         activity.addTo(times);
     }
 
-    /// Whether it waits for a lock of the other one. Any thread.
-    boolean waitsFor(Session other) {
-        var own = context.locksInUse();
-        return other.context.locksInUse().stream()
-                .anyMatch(held -> own.stream().anyMatch(waiting -> waiting.waitFor(held)));
+    /// Any thread.
+    boolean isWaitingForLock() {
+        return context.waitsFor() != null;
     }
 
-    /// The locks of its transaction and those around it. Any thread.
-    List<LocksInUse> locksInUse() {
-        return context.locksInUse();
+    /// Any thread.
+    boolean hasTransaction() {
+        return context.block.begun() != null;
     }
 
     Backends.Activity activity() {
@@ -331,7 +332,7 @@ public final class Session implements AutoCloseable {
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
                 AutoCloseable _ = () -> context.node.counters().closed(activity);
                 AutoCloseable _ = context.listening::close;
-                AutoCloseable _ = context.locks::unlockAll;
+                AutoCloseable _ = context.sessionLocks::close;
                 AutoCloseable _ = this::dropTemporary;
                 AutoCloseable _ = context::rollback) {
             context.portals.removeAll();

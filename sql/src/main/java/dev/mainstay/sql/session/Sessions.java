@@ -145,24 +145,11 @@ public final class Sessions implements Backends, AutoCloseable {
         return broadcast;
     }
 
-    /// To be called often: advisory locks that were lost with a leader are taken anew. Whoever
-    /// cannot have them back is sent away, as if its server had gone.
+    /// To be called often: locks are reclaimed from a new leader. A session that cannot have its
+    /// advisory locks back is ended, as if its server had gone.
     public void renewLocks() {
-        for (var session : open.values()) {
-            if (session.locks().hasLost()) {
-                Thread.ofVirtual().name("sql-locks").start(() -> renewLocks(session));
-            }
-        }
-    }
-
-    private static void renewLocks(Session session) {
-        try {
-            if (!session.locks().renew()) {
-                session.terminate();
-            }
-        } catch (SqlException _) {
-            // Nobody leads yet: the next time.
-        }
+        database.lockOwners().followLeader();
+        open.values().forEach(Session::checkLocks);
     }
 
     /// To be called by one thread, when this node has begun or ceased to lead.
@@ -233,12 +220,10 @@ public final class Sessions implements Backends, AutoCloseable {
     @Override
     public List<Integer> blockers(int processId) {
         var session = open.get(processId);
-        return session == null
+        // Monitors ask for every session: only one that waits is worth a question to the leader.
+        return session != null && !session.isWaitingForLock()
                 ? List.of()
-                : open.values().stream()
-                        .filter(other -> !other.equals(session) && session.waitsFor(other))
-                        .map(Session::processId)
-                        .toList();
+                : database.lockOwners().blockers(processId);
     }
 
     @Override

@@ -2,18 +2,17 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.LogPosition;
 import dev.mainstay.sql.setting.Settings;
 import dev.mainstay.sql.txn.Attempt;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.EarlyCommits;
 import dev.mainstay.sql.txn.Proof;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// The session's transaction: one of a single statement or message sequence, or a block between
@@ -42,10 +41,11 @@ final class TransactionBlock {
         }
     }
 
-    /// @param mark of the store's transaction, or -1 if that had not begun
+    /// @param mark of the store's transaction
+    /// @param advisory the mark of the advisory locks
     /// @param portals how many portals had been made
     /// @param modes that come back with it
-    private record Savepoint(String name, int mark, long portals, Modes modes) {}
+    private record Savepoint(String name, int mark, int advisory, long portals, Modes modes) {}
 
     /// What BEGIN and SET TRANSACTION choose. `isolation` is PostgreSQL's name.
     record Modes(String isolation, boolean isReadOnly, boolean isDeferrable) {}
@@ -53,6 +53,9 @@ final class TransactionBlock {
     private final Database database;
     private final Settings settings;
     private final SessionRole role;
+
+    private final SessionLocks session;
+    private final HeldLocks advisory;
     private final List<Savepoint> savepoints = new ArrayList<>();
 
     /// Volatile, because others may cancel it.
@@ -72,23 +75,31 @@ final class TransactionBlock {
     /// What the store's transaction was told last.
     private long lockTimeoutMillis;
 
-    private Recency recency = Recency.STRICT;
-
-    /// The changes of settings that `recency` knows.
-    private int recencyAt = -1;
+    private final ReadMode readMode;
 
     private final EarlyCommits early = new EarlyCommits();
 
     private long committedLsn;
     private boolean isUsed;
 
+    /// Whether a statement has taken a snapshot. LOCK and SET CONSTRAINTS take none.
+    private boolean hasSnapshot;
+
     /// Whether `committedLsn` may lack what the session has committed.
     private boolean isEarly;
 
-    TransactionBlock(Database database, Settings settings, SessionRole role) {
+    TransactionBlock(
+            Database database,
+            Settings settings,
+            SessionRole role,
+            SessionLocks session,
+            HeldLocks advisory) {
         this.role = role;
+        this.session = session;
+        this.advisory = advisory;
         this.database = database;
         this.settings = settings;
+        readMode = new ReadMode(settings);
     }
 
     State state() {
@@ -128,13 +139,11 @@ final class TransactionBlock {
     /// Begins an implicit transaction if there is none.
     void start(long nowMicros) {
         if (state == State.IDLE) {
-            if (isLocal != isStandby()) {
-                isLocal = !isLocal;
-                recencyAt = -1;
-            }
+            isLocal = isStandby();
             modes = defaults();
             startMicros = nowMicros;
             isUsed = false;
+            hasSnapshot = false;
             early.beginTransaction();
             settings.begin();
             state = State.IMPLICIT;
@@ -169,35 +178,22 @@ final class TransactionBlock {
             lockTimeoutMillis = timeout;
             present.setLockTimeout(timeout);
         }
-        present.setRecency(recency());
+        var recency = readMode.recency(isLocal);
+        present.setRecency(recency);
+        // A session that chose to read without the leader does not ask it for locks either.
+        boolean hasLeader = recency.mode() == Recency.Mode.STRICT || !database.isStandby();
+        present.tables().setLocksReads(!isLocal && !isStandby() && hasLeader);
+        if (!hasSnapshot) {
+            present.tables().deferSnapshot();
+        }
         boolean isKept = level() != Isolation.READ_COMMITTED;
         boolean mayAssume =
                 proof == Proof.AT_COMMIT && !isKept && recency.mode() == Recency.Mode.STRICT;
         if (!mayAssume || !database.leaderSnapshots().beginStatement(present)) {
             present.beginStatement(isKept || proof != Proof.NONE);
         }
+
         return present;
-    }
-
-    private Recency recency() {
-        if (recencyAt != settings.changes()) {
-            recencyAt = settings.changes();
-            recency =
-                    new Recency(
-                            readMode(settings.get("ha.read_mode")),
-                            settings.number("ha.max_staleness"),
-                            Recency.WhenStale.valueOf(
-                                    settings.get("ha.stale_action").toUpperCase(Locale.ROOT)),
-                            LogPosition.parse(settings.get("ha.min_lsn")));
-        }
-        return recency;
-    }
-
-    private Recency.Mode readMode(String name) {
-        if (name.equals("auto")) {
-            return isLocal ? Recency.Mode.LOCAL : Recency.Mode.STRICT;
-        }
-        return Recency.Mode.valueOf(name.toUpperCase(Locale.ROOT));
     }
 
     /// A position that contains all that this session has committed; 0 if it has not.
@@ -213,6 +209,17 @@ final class TransactionBlock {
     /// A query runs: from now on its modes are fixed.
     void use() {
         isUsed = true;
+        hasSnapshot = true;
+    }
+
+    /// The present view is the one that REPEATABLE READ and SERIALIZABLE keep.
+    void keepSnapshot() {
+        hasSnapshot = true;
+    }
+
+    /// Whether later statements see no newer state than the present one.
+    boolean isSnapshotFixed() {
+        return hasSnapshot && level() != Isolation.READ_COMMITTED;
     }
 
     Transaction transaction() {
@@ -221,7 +228,7 @@ final class TransactionBlock {
             // Temporary tables may be written even so: #checkWritable looks at the others.
             boolean isReadOnly = modes.isReadOnly() && level() == Isolation.SERIALIZABLE;
             lockTimeoutMillis = settings.limits().lockTimeoutMillis();
-            present = database.begin(level(), isReadOnly, lockTimeoutMillis);
+            present = database.begin(level(), isReadOnly, lockTimeoutMillis, session);
             transaction = present;
         }
         return present;
@@ -326,6 +333,7 @@ final class TransactionBlock {
         var present = transaction;
         if (present != null && !isUsed && savepoints.isEmpty()) {
             transaction = null;
+            hasSnapshot = false;
             database.rollback(present);
         }
     }
@@ -357,7 +365,7 @@ final class TransactionBlock {
 
     void savepoint(String name, long portals) {
         settings.mark(savepoints.size());
-        savepoints.add(new Savepoint(name, transaction().mark(), portals, modes));
+        savepoints.add(new Savepoint(name, transaction().mark(), advisory.mark(), portals, modes));
     }
 
     void release(String name) {
@@ -376,6 +384,7 @@ final class TransactionBlock {
         }
         var savepoint = savepoints.get(place);
         transaction().rollbackTo(savepoint.mark());
+        advisory.rollbackTo(savepoint.advisory());
         settings.rollbackTo(place);
         modes = savepoint.modes();
         // A block of code can have savepoints without BEGIN.
@@ -475,14 +484,16 @@ final class TransactionBlock {
         state = State.OPEN;
     }
 
-    /// After an error a block waits for its end. Its locks go at once, unless a savepoint may need
-    /// them.
+    /// After an error a block waits for its end. The locks since its last savepoint go at once.
     void fail() {
         state = State.FAILED;
         var present = transaction;
         if (present != null && savepoints.isEmpty()) {
             transaction = null;
             database.rollback(present);
+        } else if (present != null) {
+            present.unlockSince(savepoints.getLast().mark());
         }
+        advisory.rollbackTo(savepoints.isEmpty() ? 0 : savepoints.getLast().advisory());
     }
 }

@@ -251,10 +251,7 @@ final class ChildActions {
             from = index.prefix(new KeySink(), values, values.length).toByteArray();
         }
         var transaction = execution.transaction();
-        // Whoever adds a child locks its parent. What else others do here does not matter.
-        if (!transaction.kept().keepAll()) {
-            transaction.expectUnchanged(from, IndexKeys.after(from));
-        }
+        // The commit need not rely on the range: whoever adds a child locks its parent.
         // One that is gone when its lock comes may have moved, or others may lie behind it.
         var gone = new HashSet<Key>();
         while (true) {

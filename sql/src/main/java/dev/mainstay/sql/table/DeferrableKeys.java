@@ -49,7 +49,7 @@ final class DeferrableKeys {
     private void check(IndexKeys keys, @Nullable Object[] values) {
         var transaction = execution.transaction();
         var from = keys.prefix(new KeySink(), values, values.length).toByteArray();
-        transaction.kept().lock(from);
+        transaction.lock(from, Strength.UPDATE, Transaction.Wait.BLOCK);
         for (var rows = rows(from); rows.size() > 1; ) {
             rows.forEach(row -> transaction.awaitLock(row.bytes(), Strength.KEY_SHARE));
             var left = rows(from);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -98,7 +99,9 @@ final class ForeignKeys {
 
     /// False if DDL was faster.
     static boolean keep(Transaction transaction, int table) {
-        return transaction.kept().keepTable(table, CatalogKeys.relation(table).bytes());
+        return transaction
+                .tables()
+                .use(table, CatalogKeys.relation(table).bytes(), TableLock.ROW_SHARE);
     }
 
     private Involved involved(Relation table) {

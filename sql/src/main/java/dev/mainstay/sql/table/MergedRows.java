@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// was written.
 final class MergedRows implements Rows {
 
-    private static final int ROW_EXCLUSIVE = 3;
     private static final @Nullable Object[] EMPTY = {};
 
     private final Plan.Modify plan;
@@ -62,11 +61,6 @@ final class MergedRows implements Rows {
             if (writer.triggers != null) {
                 writer.triggers.begin(plan);
             }
-            transaction.lockTable(
-                    plan.table().oid(),
-                    plan.table().key().bytes(),
-                    ROW_EXCLUSIVE,
-                    Transaction.Wait.BLOCK);
         }
         while (!isOver) {
             @Nullable Object @Nullable [] read = input.next();

@@ -106,7 +106,7 @@ final class ParentCheck {
                             : IndexKeys.rowKey(
                                     parent.table().storage(), entry, found.value(), found.offset());
             if (Arrays.equals(owner, row)) {
-                transaction.kept().keepParent(entry, owner, found.revision());
+                transaction.expectPresent(entry);
                 return true;
             }
             row = owner;

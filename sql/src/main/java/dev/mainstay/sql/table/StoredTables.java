@@ -26,14 +26,14 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
-        checkPopulated(plan.table());
+        beginScan(plan.table(), execution);
         numbers.counts().of(plan.table().oid()).add(Kind.SCANS);
         return new TableScan(plan, layout(plan.table(), execution), execution);
     }
 
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
-        checkPopulated(plan.table());
+        beginScan(plan.table(), execution);
         numbers.counts().of(plan.index().oid()).add(Kind.SCANS);
         return new IndexScan(plan, layout(plan.table(), execution), execution);
     }
@@ -43,7 +43,10 @@ public final class StoredTables implements TableAccess {
         return numbers.counts();
     }
 
-    private static void checkPopulated(Relation table) {
+    private static void beginScan(Relation table, Execution execution) {
+        if (table.session() == 0) {
+            execution.transaction().tables().beginScan(table.oid(), table.key().bytes());
+        }
         if (!table.isPopulated()) {
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

@@ -28,7 +28,7 @@ final class Claims {
 
     /// False if the lock must be taken here and now.
     boolean add(Key key, Transaction.Strength strength, @Nullable Runnable clash) {
-        if (!locks.takeRowSoon(key, strength.mode())) {
+        if (!locks.takeSoon(new LockRequest(key, strength.mode()))) {
             return false;
         }
         if (clash != null) {

@@ -8,12 +8,22 @@ import org.jspecify.annotations.Nullable;
 /// Where transactions begin and end.
 public interface Database {
 
+    /// A transaction of the node itself, which belongs to no session.
+    ///
     /// @param lockTimeoutMillis 0 is none
-    Transaction begin(Transaction.Isolation isolation, boolean isReadOnly, long lockTimeoutMillis);
+    default Transaction begin(
+            Transaction.Isolation isolation, boolean isReadOnly, long lockTimeoutMillis) {
+        return begin(isolation, isReadOnly, lockTimeoutMillis, newSession(0));
+    }
 
-    /// One that only takes locks, in a table of this node: they keep nobody out who is elsewhere,
-    /// and outlive every leader.
-    Transaction beginOnNode(long lockTimeoutMillis);
+    Transaction begin(
+            Transaction.Isolation isolation,
+            boolean isReadOnly,
+            long lockTimeoutMillis,
+            SessionLocks session);
+
+    /// The locks of a new session, which closes them at its end.
+    SessionLocks newSession(int processId);
 
     /// Returns when a majority has it on disk and this node shows it. 40001 on a conflict, 57P03 if
     /// the outcome is unknown; either way the transaction is over. For the engine's own
@@ -90,8 +100,8 @@ public interface Database {
     /// Of a node that does not lead.
     Replay replay();
 
-    /// What a transaction has locked and waits for, for others to see. Any thread.
-    LocksInUse locksInUse(Transaction transaction);
+    /// All owners of locks on this node.
+    LockOwners lockOwners();
 
     /// A position that contains whatever was committed here until now.
     long lsn();

@@ -11,6 +11,9 @@ public enum Feature {
     ROUTE_ON_DEMOTE(3, "ha.on_demote = route"),
     /// Index keys of jsonb, ranges, network addresses and bit strings.
     MORE_KEY_TYPES(3, "an index on this type"),
+
+    /// Every commit names the term of its locks, and a new leader lets their owners reclaim them.
+    FENCED_LOCKS(3, "reclaiming locks"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

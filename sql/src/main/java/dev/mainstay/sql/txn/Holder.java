@@ -3,72 +3,83 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.io.Serial;
-import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/// One transaction's place in the table of locks of the node that leads. When another one leads, or
-/// cannot be reached, the place is lost with all that it held: [LostException].
+/// One lock owner in the lock table of one leader, for one term. When another node leads, or the
+/// leader cannot be reached, every method may throw [LostException]. [OwnLocks] remembers what is
+/// held, and reclaims it from the next leader.
 ///
-/// One thread, but for [#cancel].
+/// One thread asks for locks; [#cancel], [#release], [#awaited] and [#isLost] are for any thread.
 public interface Holder {
+    /// Under which leader locks were granted, and over which connection to it.
+    ///
+    /// @param lease the id that the leader annuls in the log before it takes the locks of another
+    ///   node away; null on the leader itself
+    /// @param confirmed a revision from before any such annulment; -1 if none is known
+    record Tenure(long term, @Nullable TxnId lease, long confirmed) {}
 
-    /// False if it is taken and `isWaiting` is not set. When it returns, this node shows what
-    /// whoever held the lock before has committed.
+    Tenure tenure();
+
+    /// False if the lock is not free and `isWaiting` is not set. When it returns true, this node
+    /// shows what the earlier holders of the lock have committed.
     ///
     /// @param timeoutNanos 0 is none
     boolean take(LockRequest request, boolean isWaiting, long timeoutNanos);
 
-    /// Asks for a lock and goes on, where the answer takes long: [#awaitTaken] waits for it. Else
+    /// Asks for a lock without waiting for the answer, if that saves a round trip. Else it returns
     /// false, and nothing was asked for.
-    boolean takeSoon(LockRequest request, long timeoutNanos);
+    default boolean takeSoon(LockRequest request, long timeoutNanos) {
+        return false;
+    }
 
-    /// Waits for all that [#takeSoon] asked for.
+    /// Waits for all locks that [#takeSoon] asked for.
     ///
-    /// @param isWanted else what is not free is given up, and nothing fails
-    void awaitTaken(boolean isWanted);
+    /// @param isWanted else the requests that are still waiting are given up, and nothing fails
+    default void awaitTaken(boolean isWanted) {}
 
-    /// Whether the key is held in this mode or a stronger one.
-    boolean holds(Key key, int mode);
-
-    /// The transaction relies on its place: if that is lost, it cannot commit any more, unless it
-    /// has already. Answers the term in which the place is good.
+    /// Takes the locks that the owner held under an earlier leader. False if somebody else may have
+    /// had one of them meanwhile.
     ///
-    /// @param ids gives the transaction's number, if that is needed
-    /// @param descriptor of a table whose lock keeps writers out; also those who lost their place,
-    ///   and with it their locks, before this one was taken. Empty for none
-    long guard(LongSupplier ids, byte[] descriptor);
+    /// @param locks the set of modes for each key
+    boolean reclaim(Tenure former, Map<Key, Integer> locks);
 
-    /// The transaction is about to commit under another id than its number; so this one must not
-    /// commit either once the place is lost. Only after [#guard].
+    /// Keeps only these modes of these keys. When it returns, others can have the rest.
+    void reduce(Map<Key, Integer> kept);
+
+    /// The transaction of this number is about to write to the log. The leader annuls it before it
+    /// takes the locks away. Answers the term in which the locks are held.
+    ///
+    /// @param descriptor of a table that must get a new revision, see [DescriptorRenewals]; else
+    ///   empty
+    long guard(long number, byte[] descriptor);
+
+    /// As [#guard], for a commit under an id that is not the transaction's number.
     void commitUnder(TxnId id);
 
-    /// Another place gets what this one holds of a key, if it is in the same table.
-    void handOver(Key key, Holder heir);
+    /// The session goes on while the locks stay, so they no longer count as the session's.
+    void detach();
 
-    /// Ends whatever is waited for, and all further waits until [#resume].
+    /// Ends the present wait, and all further waits until [#resume].
     void cancel();
 
     void resume();
 
-    /// Gives back everything. Never fails.
+    /// Gives back everything, for good. When it returns, others can have the locks. Never fails.
     void release();
 
-    /// What it holds and, last, what it waits for. Any thread.
-    List<ShownLock> show();
+    /// The lock that is waited for, or null.
+    @Nullable ShownLock awaited();
 
-    /// Whether it waits for what another place holds, as far as this node knows. Any thread.
-    boolean waitsFor(Holder other);
-
-    /// Whether the place is known to be lost.
+    /// Whether the locks are known to be lost.
     boolean isLost();
 
     /// Another node leads now, or the one that leads cannot be reached.
     final class LostException extends RuntimeException {
-
         @Serial private static final long serialVersionUID = 1;
 
         public LostException() {
-            super("the place in the table of locks is lost", null, false, false);
+            super("the leader that kept the locks is lost", null, false, false);
         }
     }
 }

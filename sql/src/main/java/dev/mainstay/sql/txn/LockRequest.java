@@ -1,13 +1,21 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.mvcc.Key;
+import java.nio.ByteBuffer;
 
-/// What is to be locked: a key of the store, or a table by a key that no row has.
+/// A lock in one mode. Rows and catalog objects are locked by their keys in the store; tables and
+/// advisory locks by keys that no stored key begins like.
 ///
-/// @param mode the higher, the stronger: of a table from 1, of a row from 0
-public record LockRequest(Key key, boolean isTable, int mode) {
+/// A set of modes is an `int` with the bit `1 << mode` for each.
+///
+/// @param mode of a table 1 (ACCESS SHARE) to 8 (ACCESS EXCLUSIVE), as PostgreSQL counts; of
+///   anything else that of a [Transaction.Strength]
+public record LockRequest(Key key, int mode) {
+    static final byte TABLE = 0;
+    static final byte ADVISORY = 1;
 
-    /// For each mode of a table's lock, from 1, the modes that conflict with it.
+    /// PostgreSQL's conflict matrix: for each mode of a table lock, the modes that conflict with
+    /// it.
     private static final int[] TABLE_CONFLICTS = {
         0,
         bits(8),
@@ -20,7 +28,7 @@ public record LockRequest(Key key, boolean isTable, int mode) {
         bits(1, 2, 3, 4, 5, 6, 7, 8)
     };
 
-    /// The same for rows, by their strength.
+    /// The same for row locks.
     private static final int[] ROW_CONFLICTS = {
         bits(5),
         bits(4, 5),
@@ -30,18 +38,9 @@ public record LockRequest(Key key, boolean isTable, int mode) {
         bits(0, 1, 2, 3, 4, 5)
     };
 
-    private static final int UPDATE = 4;
-    private static final int REMOVAL = 5;
-
-    /// What another node asks for.
-    public static LockRequest asked(Key key, boolean isTable, int mode) {
-        return new LockRequest(key, isTable, !isTable && mode == UPDATE ? REMOVAL : mode);
-    }
-
-    /// The mode that another node is asked for: of a row one from 1 to 4, which every version
-    /// knows.
-    public int askedMode() {
-        return isTable ? mode : Math.clamp(mode, 1, UPDATE);
+    static LockRequest ofTable(int relation, int mode) {
+        var key = ByteBuffer.allocate(1 + Integer.BYTES).put(TABLE).putInt(relation);
+        return new LockRequest(Key.wrap(key.array()), mode);
     }
 
     private static int bits(int... modes) {
@@ -52,8 +51,44 @@ public record LockRequest(Key key, boolean isTable, int mode) {
         return mask;
     }
 
-    /// Modes that others may not hold: bits by their number.
+    public boolean isTable() {
+        return key.bytes()[0] == TABLE;
+    }
+
+    boolean isRow() {
+        return isRow(key);
+    }
+
+    static boolean isRow(Key key) {
+        return key.bytes()[0] != TABLE && key.bytes()[0] != ADVISORY;
+    }
+
+    /// Whether this is the lock that every reader of a table takes.
+    boolean isForReading() {
+        return isTable() && mode == TableLock.ACCESS_SHARE;
+    }
+
+    int bit() {
+        return 1 << mode;
+    }
+
+    /// Whether an owner of these modes of the key need not ask for this lock. Only row locks
+    /// include the weaker ones: SHARE on a table does not include ROW EXCLUSIVE.
+    boolean isIncludedIn(int modes) {
+        return isRow() ? modes >>> mode != 0 : (modes & bit()) != 0;
+    }
+
+    /// The modes that no other owner may hold beside this one.
     int conflicts() {
-        return isTable ? TABLE_CONFLICTS[mode] : ROW_CONFLICTS[mode];
+        return isTable() ? TABLE_CONFLICTS[mode] : ROW_CONFLICTS[mode];
+    }
+
+    /// The modes that no other owner may hold beside any of `modes`.
+    static int conflicts(Key key, int modes) {
+        int conflicts = 0;
+        for (int rest = modes; rest != 0; rest &= rest - 1) {
+            conflicts |= new LockRequest(key, Integer.numberOfTrailingZeros(rest)).conflicts();
+        }
+        return conflicts;
     }
 }

@@ -2,223 +2,205 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.LockQueue.Waiter;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The locks of one node's transactions, in memory: they make writers wait for each other instead
-/// of failing. What they protect is checked again when a commit is applied, or that is void without
-/// them ([OwnLocks#term]): so losing them is safe.
+/// The row, table and advisory locks that one node grants, in memory. Requests queue as in
+/// PostgreSQL, and the request that closes a cycle fails with 40P01.
 ///
-/// Any thread. All fields and those of the classes inside are guarded by `monitor`.
+/// Any thread. All fields, and those of owners and queues, are guarded by `monitor`.
 final class LockTable {
+    /// The term of owners whose locks are among the sessions of this node, whoever leads.
+    static final long EVERY_TERM = Long.MAX_VALUE;
+
+    /// So many requests are moved forward in their queues before a cycle counts as a deadlock.
+    private static final int REORDERINGS_MAX = 64;
+
+    /// Beyond this number of keys the history of a term is given up.
+    private static final int HISTORY_MAX = 100_000;
 
     private final ReentrantLock monitor = new ReentrantLock();
-    private final Map<Key, Lock> locks = new HashMap<>();
+    private final Map<Key, LockQueue> queues = new HashMap<>();
 
-    /// A transaction as the table sees it.
+    /// By process id. A session has several owners, and waits in one at a time.
+    private final Map<Integer, Waiter> waitingSessions = new HashMap<>();
+
+    /// All modes of all keys that were granted since the term began; null once that is not kept.
+    private @Nullable Map<Key, Integer> history;
+
+    /// A transaction, or the advisory locks of a session.
     static final class Owner {
-
-        private final Map<Key, Integer> held = new HashMap<>();
+        private final long term;
+        private final Set<LockQueue> held = new HashSet<>();
+        private int session;
         private @Nullable Waiter waiting;
         private boolean isCancelled;
-    }
+        private boolean isReleased;
 
-    private static final class Lock {
-
-        private final Map<Owner, Integer> holders = new HashMap<>(2);
-        private final List<Waiter> queue = new ArrayList<>(0);
-
-        private boolean isFree(Owner owner, int conflicts) {
-            if (holders.size() == 1 && holders.containsKey(owner)) {
-                return true;
-            }
-            for (var holder : holders.entrySet()) {
-                if ((holder.getValue() & conflicts) != 0 && !holder.getKey().equals(owner)) {
-                    return false;
-                }
-            }
-            return true;
+        /// @param session its process id; 0 for work of the node itself
+        Owner(long term, int session) {
+            this.term = term;
+            this.session = session;
         }
     }
 
-    private static final class Waiter {
-
-        private final Owner owner;
-        private final LockRequest request;
-        private final Lock lock;
-        private final Condition granted;
-        private final long sinceMillis = System.currentTimeMillis();
-        private boolean isGranted;
-
-        private Waiter(Owner owner, LockRequest request, Lock lock, Condition granted) {
-            this.owner = owner;
-            this.request = request;
-            this.lock = lock;
-            this.granted = granted;
-        }
-    }
-
-    /// False if it is taken and `isWaiting` is not set.
+    /// False if the lock is not free and `isWaiting` is not set.
     ///
     /// @param timeoutNanos 0 is none
     boolean acquire(Owner owner, LockRequest request, boolean isWaiting, long timeoutNanos) {
         monitor.lock();
         try {
-            var lock = locks.computeIfAbsent(request.key(), _ -> new Lock());
-            boolean isHolder = lock.holders.containsKey(owner);
-            // Whoever holds a weaker one does not queue behind those who wait for it to end.
-            boolean isFirst = isHolder || lock.queue.isEmpty() || !isBehind(lock, request);
-            if (isFirst && lock.isFree(owner, request.conflicts())) {
-                grant(lock, owner, request);
+            checkOpen(owner);
+            var queue = queues.computeIfAbsent(request.key(), LockQueue::new);
+            int position = queue.positionFor(owner);
+            // As in PostgreSQL, a row lock that no holder is in the way of does not queue.
+            boolean isNext = request.isRow() || !queue.isWanted(position, request.conflicts());
+            if (isNext && queue.isFree(owner, request.conflicts())) {
+                grant(queue, owner, request);
                 return true;
             }
-            if (!isWaiting) {
-                forgetIfUnused(request.key(), lock);
-                return false;
+            if (isWaiting) {
+                var waiter = new Waiter(owner, request, queue, monitor.newCondition());
+                queue.waiters.add(position, waiter);
+                await(waiter, timeoutNanos);
             }
-            await(new Waiter(owner, request, lock, monitor.newCondition()), isHolder, timeoutNanos);
-            return true;
+            return isWaiting;
         } finally {
             monitor.unlock();
         }
     }
 
-    private static boolean isBehind(Lock lock, LockRequest request) {
-        for (var waiter : lock.queue) {
-            if ((request.conflicts() & 1 << waiter.request.mode()) != 0) {
-                return true;
-            }
+    private static void checkOpen(Owner owner) {
+        if (owner.isReleased) {
+            throw new Holder.LostException();
         }
-        return false;
     }
 
-    private static void grant(Lock lock, Owner owner, LockRequest request) {
-        lock.holders.merge(owner, 1 << request.mode(), (a, b) -> a | b);
-        owner.held.merge(request.key(), 1 << request.mode(), (a, b) -> a | b);
+    private void grant(LockQueue queue, Owner owner, LockRequest request) {
+        owner.held.add(queue);
+        queue.add(owner, request.bit());
+        if (history != null) {
+            history.merge(queue.key, request.bit(), (a, b) -> a | b);
+            history = history.size() > HISTORY_MAX ? null : history;
+        }
     }
 
-    private void await(Waiter waiter, boolean isHolder, long timeoutNanos) {
-        var lock = waiter.lock;
-        lock.queue.add(isHolder ? 0 : lock.queue.size(), waiter);
-        waiter.owner.waiting = waiter;
+    private void await(Waiter waiter, long timeoutNanos) {
+        var owner = waiter.owner;
         try {
-            if (closesCircle(waiter)) {
-                throw new SqlException(SqlState.T_R_DEADLOCK_DETECTED, "deadlock detected")
-                        .withHint("See server log for query details.");
+            owner.waiting = waiter;
+            if (owner.session != 0) {
+                waitingSessions.put(owner.session, waiter);
             }
+            checkDeadlock(waiter);
             long left = timeoutNanos == 0 ? Long.MAX_VALUE : timeoutNanos;
             while (!waiter.isGranted) {
-                if (waiter.owner.isCancelled) {
+                checkOpen(owner);
+                if (owner.isCancelled) {
                     throw cancelled();
                 }
                 if (left <= 0) {
-                    throw new SqlException(
-                            SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
+                    throw timedOut();
                 }
-                left = waiter.granted.awaitNanos(left);
+                left = waiter.wakeUp.awaitNanos(left);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw cancelled();
         } finally {
-            waiter.owner.waiting = null;
             if (!waiter.isGranted) {
-                lock.queue.remove(waiter);
-                wake(waiter.request.key(), lock);
+                leaveQueue(waiter);
             }
         }
+    }
+
+    private void leaveQueue(Waiter waiter) {
+        endWait(waiter);
+        if (waiter.queue.waiters.remove(waiter)) {
+            wake(waiter.queue);
+        }
+    }
+
+    private void endWait(Waiter waiter) {
+        waiter.owner.waiting = null;
+        waitingSessions.remove(waiter.owner.session, waiter);
+        waiter.wakeUp.signal();
+    }
+
+    private void checkDeadlock(Waiter waiter) {
+        for (int i = 0; !waiter.isGranted; i++) {
+            var cycle = Deadlocks.find(waiter, this::waitOf);
+            if (cycle == null) {
+                return;
+            }
+            var soft = cycle.soft();
+            if (soft == null || i == REORDERINGS_MAX) {
+                throw new SqlException(SqlState.T_R_DEADLOCK_DETECTED, "deadlock detected")
+                        .withHint("See server log for query details.");
+            }
+            var queue = soft.later().queue;
+            queue.waiters.remove(soft.later());
+            queue.waiters.add(queue.waiters.indexOf(soft.earlier()), soft.later());
+            wake(queue);
+        }
+    }
+
+    private @Nullable Waiter waitOf(Owner owner) {
+        return owner.waiting != null ? owner.waiting : waitingSessions.get(owner.session);
     }
 
     static SqlException cancelled() {
         return new SqlException(SqlState.QUERY_CANCELED, "canceling statement due to user request");
     }
 
-    /// Whether somebody whom `begin` waits for waits for its owner.
-    private static boolean closesCircle(Waiter begin) {
-        var seen = new HashSet<Owner>();
-        var open = new ArrayList<Waiter>();
-        open.add(begin);
-        while (!open.isEmpty()) {
-            var waiter = open.removeLast();
-            for (var blocker : blockers(waiter)) {
-                if (blocker.equals(begin.owner)) {
-                    return true;
-                }
-                if (seen.add(blocker) && blocker.waiting != null) {
-                    open.add(blocker.waiting);
-                }
-            }
-        }
-        return false;
+    private static SqlException timedOut() {
+        return new SqlException(
+                SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
     }
 
-    private static Set<Owner> blockers(Waiter waiter) {
-        var found = new HashSet<Owner>();
-        int conflicts = waiter.request.conflicts();
-        for (var holder : waiter.lock.holders.entrySet()) {
-            if ((holder.getValue() & conflicts) != 0 && !holder.getKey().equals(waiter.owner)) {
-                found.add(holder.getKey());
-            }
-        }
-        for (var other : waiter.lock.queue) {
-            if (other.equals(waiter)) {
-                break;
-            }
-            if ((conflicts & 1 << other.request.mode()) != 0) {
-                found.add(other.owner);
-            }
-        }
-        found.remove(waiter.owner);
-        return found;
-    }
-
-    private void wake(Key key, Lock lock) {
-        var waiters = lock.queue.iterator();
+    private void wake(LockQueue queue) {
         int blocked = 0;
-        while (waiters.hasNext()) {
+        for (var waiters = queue.waiters.iterator(); waiters.hasNext(); ) {
             var waiter = waiters.next();
             int conflicts = waiter.request.conflicts();
-            if ((blocked & conflicts) == 0 && lock.isFree(waiter.owner, conflicts)) {
+            if ((blocked & conflicts) == 0 && queue.isFree(waiter.owner, conflicts)) {
                 waiters.remove();
-                grant(lock, waiter.owner, waiter.request);
+                grant(queue, waiter.owner, waiter.request);
                 waiter.isGranted = true;
-                // At once, not when its thread goes on: others look for circles meanwhile.
-                waiter.owner.waiting = null;
-                waiter.granted.signal();
-            } else {
-                blocked |= 1 << waiter.request.mode();
+                // The wait ends at once, not when its thread goes on: others look for cycles.
+                endWait(waiter);
+            } else if (!waiter.request.isRow()) {
+                blocked |= waiter.request.bit();
             }
         }
-        forgetIfUnused(key, lock);
-    }
-
-    private void forgetIfUnused(Key key, Lock lock) {
-        if (lock.holders.isEmpty() && lock.queue.isEmpty()) {
-            locks.remove(key, lock);
+        if (queue.holders.isEmpty() && queue.waiters.isEmpty()) {
+            queues.remove(queue.key, queue);
         }
     }
 
-    /// All that `owner` holds; at the end of its transaction.
+    /// Gives back all that `owner` holds, and ends its wait. It can take nothing afterwards.
     void release(Owner owner) {
-        if (owner.held.isEmpty()) {
-            return;
-        }
         monitor.lock();
         try {
-            for (var key : owner.held.keySet()) {
-                var lock = locks.get(key);
-                if (lock != null && lock.holders.remove(owner) != null) {
-                    wake(key, lock);
-                }
+            owner.isReleased = true;
+            if (owner.waiting != null) {
+                leaveQueue(owner.waiting);
+            }
+            for (var queue : owner.held) {
+                queue.holders.remove(owner);
+                wake(queue);
             }
             owner.held.clear();
         } finally {
@@ -226,108 +208,166 @@ final class LockTable {
         }
     }
 
+    /// The owner keeps only these modes of these keys.
+    void reduce(Owner owner, Map<Key, Integer> kept) {
+        change(() ->
+                kept.forEach((key, modes) -> {
+                    var queue = queues.get(key);
+                    if (queue != null && queue.holders.containsKey(owner)) {
+                        if (queue.holders.merge(owner, modes, (a, b) -> a & b) == 0) {
+                            queue.holders.remove(owner);
+                            owner.held.remove(queue);
+                        }
+                        wake(queue);
+                    }
+                }));
+    }
+
     /// Another owner gets what this one holds of a key. Nobody can come between.
     void handOver(Owner from, Owner to, Key key) {
-        monitor.lock();
-        try {
-            var modes = from.held.remove(key);
-            var lock = locks.get(key);
-            if (modes != null && lock != null) {
-                lock.holders.remove(from);
-                lock.holders.merge(to, modes, (a, b) -> a | b);
-                to.held.merge(key, modes, (a, b) -> a | b);
+        change(() -> {
+            var queue = queues.get(key);
+            var modes = queue == null ? null : queue.holders.remove(from);
+            if (queue != null && modes != null) {
+                from.held.remove(queue);
+                to.held.add(queue);
+                queue.add(to, modes);
             }
-        } finally {
-            monitor.unlock();
-        }
+        });
     }
 
-    void cancel(Owner owner) {
-        monitor.lock();
-        try {
-            owner.isCancelled = true;
-            if (owner.waiting != null) {
-                owner.waiting.granted.signal();
+    /// The node leads in a new term: owners of earlier terms lose their locks, and the history
+    /// begins.
+    void beginTerm(long term) {
+        change(() -> {
+            var stale = new HashSet<Owner>();
+            for (var queue : queues.values()) {
+                stale.addAll(queue.holders.keySet());
+                queue.waiters.forEach(waiter -> stale.add(waiter.owner));
             }
-        } finally {
-            monitor.unlock();
-        }
+            stale.removeIf(owner -> owner.term >= term);
+            stale.forEach(this::release);
+            history = new HashMap<>();
+        });
     }
 
-    /// How many locks are held, but for those of keys that begin with `except`.
-    int held(byte except) {
-        monitor.lock();
-        try {
-            int held = 0;
+    void forgetHistory() {
+        change(() -> history = null);
+    }
+
+    /// Gives an owner locks that it held under the previous leader, if no conflicting lock was
+    /// granted in this term. After false, release the owner.
+    boolean reclaim(Owner owner, Map<Key, Integer> locks) {
+        return read(() -> {
+            checkOpen(owner);
             for (var lock : locks.entrySet()) {
-                if (lock.getKey().bytes()[0] != except) {
-                    held += lock.getValue().holders.size();
+                int conflicts = LockRequest.conflicts(lock.getKey(), lock.getValue());
+                if (history == null || (history.getOrDefault(lock.getKey(), 0) & conflicts) != 0) {
+                    return false;
                 }
+                var queue = queues.computeIfAbsent(lock.getKey(), LockQueue::new);
+                if (!queue.isFree(owner, conflicts)) {
+                    return false;
+                }
+                owner.held.add(queue);
+                queue.add(owner, lock.getValue());
             }
-            return held;
-        } finally {
-            monitor.unlock();
-        }
+            return true;
+        });
     }
 
-    /// Throws 57014 if `owner` was cancelled.
+    void detach(Owner owner) {
+        change(() -> owner.session = 0);
+    }
+
+    /// While an owner is cancelled its waits end with 57014.
+    void setCancelled(Owner owner, boolean isCancelled) {
+        change(() -> {
+            owner.isCancelled = isCancelled;
+            if (owner.waiting != null) {
+                owner.waiting.wakeUp.signal();
+            }
+        });
+    }
+
+    /// Throws if the owner was cancelled or released.
     void check(Owner owner) {
-        monitor.lock();
-        try {
+        change(() -> {
+            checkOpen(owner);
             if (owner.isCancelled) {
                 throw cancelled();
             }
+        });
+    }
+
+    /// How many row locks are held.
+    int rowLocks() {
+        return read(() ->
+                queues.values().stream()
+                        .filter(queue -> LockRequest.isRow(queue.key))
+                        .mapToInt(queue -> queue.holders.size())
+                        .sum());
+    }
+
+    @Nullable ShownLock awaited(Owner owner) {
+        monitor.lock();
+        try {
+            return owner.waiting == null ? null : shown(owner.waiting);
         } finally {
             monitor.unlock();
         }
     }
 
-    /// What `owner` holds and, last, what it waits for. Any thread.
-    List<ShownLock> show(Owner owner) {
-        monitor.lock();
-        try {
+    private static ShownLock shown(Waiter waiter) {
+        return new ShownLock(waiter.owner.session, waiter.request, waiter.sinceMillis);
+    }
+
+    /// The table and advisory locks of some sessions, and all that those sessions wait for.
+    List<ShownLock> show(IntPredicate sessions) {
+        return read(() -> {
             var shown = new ArrayList<ShownLock>();
-            owner.held.forEach((key, modes) -> shown.add(new ShownLock(key, modes, 0)));
-            var waiter = owner.waiting;
-            if (waiter != null) {
-                var request = waiter.request;
-                shown.add(new ShownLock(request.key(), 1 << request.mode(), waiter.sinceMillis));
+            for (var queue : queues.values()) {
+                if (!LockRequest.isRow(queue.key)) {
+                    queue.holders.forEach((owner, modes) ->
+                            ShownLock.addHeld(shown, owner.session, queue.key, modes));
+                }
+                queue.waiters.forEach(waiter -> shown.add(shown(waiter)));
             }
+            shown.removeIf(lock -> lock.session() == 0 || !sessions.test(lock.session()));
             return shown;
-        } finally {
-            monitor.unlock();
-        }
+        });
     }
 
-    /// Whether one waits for what another holds, or will get before it. Any thread.
-    boolean isBlocked(Owner owner, Owner by) {
+    /// The sessions that hold what a session waits for, or stand before it in the queue.
+    List<Integer> blockers(int session) {
+        return read(() -> {
+            var found = new LinkedHashSet<Integer>();
+            var waiter = waitingSessions.get(session);
+            if (waiter != null) {
+                waiter.holdersInTheWay().forEach(owner -> found.add(owner.session));
+                waiter.waitersInTheWay().forEach(other -> found.add(other.owner.session));
+            }
+            found.remove(0);
+            return List.copyOf(found);
+        });
+    }
+
+    private <T> T read(Supplier<T> work) {
         monitor.lock();
         try {
-            return owner.waiting != null && blockers(owner.waiting).contains(by);
+            return work.get();
         } finally {
             monitor.unlock();
         }
     }
 
-    /// The next statement may wait again.
-    void resume(Owner owner) {
+    private void change(Runnable work) {
         monitor.lock();
         try {
-            owner.isCancelled = false;
+            work.run();
         } finally {
             monitor.unlock();
         }
-    }
-
-    /// Whether `owner` has anything.
-    static boolean holdsAny(Owner owner) {
-        return !owner.held.isEmpty();
-    }
-
-    /// Whether `owner` has the key in this mode or a stronger one.
-    static boolean holds(Owner owner, Key key, int mode) {
-        var held = owner.held.get(key);
-        return held != null && held >>> mode != 0;
     }
 
     /// For waits that are measured in milliseconds elsewhere.

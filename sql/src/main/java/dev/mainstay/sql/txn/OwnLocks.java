@@ -2,91 +2,88 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Holder.LostException;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What one transaction has locked, wherever the table of locks is. Its thread, but for [#cancel]
-/// and what [LocksInUse] says.
-final class OwnLocks implements LocksInUse {
-
-    /// Rows are locked by their keys; tables by this and their number, which no key begins with.
-    private static final byte TABLE_LOCK = 0;
-
-    /// From this mode on a table's lock keeps writers out.
-    static final int KEEPS_WRITERS_OUT = 4;
-
-    private static final int STRONGEST = 8;
-
+/// The locks of one transaction, or the advisory locks of one session, whichever node leads.
+///
+/// When the leader changes, the locks are reclaimed from the next one. If that fails they are
+/// forfeited, and [#checkKept] throws from then on. See [NodeLocks] for the leader's side.
+///
+/// The session's thread takes and gives back locks. Other threads cancel, show and reclaim them.
+/// `held` and `holder` change under `mutex` only, which is never held during a wait for a lock.
+final class OwnLocks {
     private static final byte[] NO_TABLE = {};
-
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private final LockOwners owners;
+    private final int session;
+    private final boolean isOnNode;
+    private final ReentrantLock mutex = new ReentrantLock();
+    private final AtomicBoolean isRecovering = new AtomicBoolean();
 
-    /// Places that are lost so soon after each other are lost for one reason.
-    private static final long LOSSES_APART_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /// The set of modes for each key.
+    private final Map<Key, Integer> held = new ConcurrentHashMap<>();
 
-    private final Supplier<Holder> places;
-    private final LongSupplier ids;
-    private long timeoutNanos;
+    /// What [#takeSoon] has asked for, and of which holder.
+    private final List<LockRequest> pending = new ArrayList<>(0);
 
-    /// Volatile, like the next: others cancel.
-    private volatile @Nullable Holder holder;
+    private @Nullable Holder pendingAt;
 
-    private volatile boolean isCancelled;
-
-    /// Whether the present statement knows that its place is good, as far as anybody can.
-    private boolean isPlaceKnown;
-
-    /// Rows that were locked since the first mark, for going back.
-    private final List<Key> taken = new ArrayList<>();
+    /// For each lock that was taken since the first mark, the modes of its key before.
+    private final List<Undo> undo = new ArrayList<>(0);
 
     private boolean isMarked;
+    private long timeoutNanos;
 
-    /// Whether a place was lost with what it held.
-    private boolean hasLost;
+    /// The number of a transaction that stores rows ahead of its commit, else 0.
+    private long announced;
 
-    /// Whether the commit relies on the place, and on one that was lost.
-    private boolean isGuarded;
+    /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
+    private volatile @Nullable Holder holder;
 
-    private boolean isVoid;
+    private volatile Loss loss = Loss.NONE;
+    private volatile boolean isCancelled;
 
-    /// Places lost one soon after the other, and when the first and the last of them were.
-    private int losses;
+    private record Undo(Key key, int modes) {}
 
-    private long lostFirst;
-    private long lostLast;
+    /// Which locks were forfeited.
+    private enum Loss {
+        NONE,
+        /// Only ACCESS SHARE. A snapshot stays right without it, so the owner may go on reading.
+        READ_LOCKS,
+        OTHERS
+    }
 
-    /// The term in which the place was good when it was last relied on.
-    private long goodTerm;
-
-    /// See [#term].
-    private long term;
-
-    /// @param places gives a place in the table of the node that leads
-    /// @param ids gives the transaction's number
-    OwnLocks(Supplier<Holder> places, LongSupplier ids, long timeoutNanos) {
-        this.places = places;
-        this.ids = ids;
-        this.timeoutNanos = timeoutNanos;
+    /// @param session its process id; 0 for work of the node itself
+    /// @param isOnNode see [NodeLocks#openOnNode]
+    OwnLocks(LockOwners owners, int session, boolean isOnNode) {
+        this.owners = owners;
+        this.session = session;
+        this.isOnNode = isOnNode;
     }
 
     void setTimeout(long nanos) {
         timeoutNanos = nanos;
     }
 
-    /// Whatever was cancelled is over: this statement may wait again.
+    /// An earlier cancellation is over: this statement may wait again.
     void beginStatement() {
-        isPlaceKnown = false;
         if (isCancelled) {
             isCancelled = false;
             var present = holder;
@@ -94,289 +91,6 @@ final class OwnLocks implements LocksInUse {
                 present.resume();
             }
         }
-    }
-
-    boolean holdsRow(Key key, int mode) {
-        var present = holder;
-        return present != null && present.holds(key, mode);
-    }
-
-    boolean takeRow(Key key, int mode, Wait wait) {
-        var request = new LockRequest(key, false, mode);
-        // What an advisory lock protects is known to its user alone.
-        boolean isFenced = key.bytes()[0] == NodeLocks.ADVISORY;
-        remember(key);
-        while (take(request, wait)) {
-            if (!isFenced || fence()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private void remember(Key key) {
-        if (isMarked && !Reliance.isLasting(key) && !holdsRow(key, 1)) {
-            taken.add(key);
-        }
-    }
-
-    int mark() {
-        isMarked = true;
-        return taken.size();
-    }
-
-    /// Gives back the rows that were first locked since.
-    void rollbackTo(int mark) {
-        var since = taken.subList(mark, taken.size());
-        if (!since.isEmpty()) {
-            var heir = new OwnLocks(places, ids, timeoutNanos);
-            since.forEach(key -> handOver(key, heir));
-            heir.release();
-        }
-        since.clear();
-    }
-
-    /// See [Holder#takeSoon].
-    boolean takeRowSoon(Key key, int mode) {
-        try {
-            var present = place();
-            remember(key);
-            return !present.holds(key, mode)
-                    && present.takeSoon(new LockRequest(key, false, mode), timeoutNanos);
-        } catch (Holder.LostException _) {
-            lose();
-            return false;
-        }
-    }
-
-    /// See [Holder#awaitTaken]. What a lost place held is up to the commit.
-    void awaitTaken(boolean isWanted) {
-        var present = holder;
-        try {
-            if (present != null) {
-                present.awaitTaken(isWanted);
-            }
-        } catch (Holder.LostException _) {
-            lose();
-        }
-    }
-
-    /// The term in which the first lock was taken whose loss the commit would not notice by what
-    /// others changed, as one that keeps writers out of a table; or 0. The commit is void once
-    /// another node leads, which knows nothing of the lock.
-    long term() {
-        return term;
-    }
-
-    boolean takeTable(int relation, byte[] descriptor, int mode, Wait wait) {
-        var key =
-                Key.copyOf(
-                        TABLE_LOCK,
-                        (byte) (relation >>> 24),
-                        (byte) (relation >>> 16),
-                        (byte) (relation >>> 8),
-                        (byte) relation);
-        if (holdsRow(key, mode)) {
-            return true;
-        }
-        var request = new LockRequest(key, true, mode);
-        while (take(request, wait)) {
-            if (mode < KEEPS_WRITERS_OUT || guard(descriptor)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    @Override
-    public List<Lock> all() {
-        var found = new ArrayList<Lock>();
-        var present = holder;
-        for (var lock : present == null ? List.<ShownLock>of() : present.show()) {
-            int relation = relation(lock.key().bytes());
-            for (int mode = 1; relation != 0 && mode <= STRONGEST; mode++) {
-                if ((lock.modes() & 1 << mode) != 0) {
-                    found.add(new Lock(relation, mode, lock.sinceMillis()));
-                }
-            }
-            if (relation == 0 && lock.sinceMillis() != 0) {
-                found.add(new Lock(0, 0, lock.sinceMillis()));
-            }
-        }
-        return found;
-    }
-
-    /// 0 for the key of a row.
-    private static int relation(byte[] key) {
-        return key.length == 1 + Integer.BYTES && key[0] == TABLE_LOCK
-                ? ByteBuffer.wrap(key).getInt(1)
-                : 0;
-    }
-
-    @Override
-    public boolean isLost() {
-        var present = holder;
-        return present != null && present.isLost();
-    }
-
-    @Override
-    public boolean waitFor(LocksInUse other) {
-        var present = holder;
-        var others = ((OwnLocks) other).holder;
-        return present != null && others != null && present.waitsFor(others);
-    }
-
-    /// The transaction stores rows ahead: as long as it is known where locks are, nobody takes them
-    /// for left-overs.
-    void announce() {
-        boolean isKnown = false;
-        while (!isKnown) {
-            isKnown = guard(NO_TABLE);
-        }
-    }
-
-    /// See [KeptLocks#keepAll].
-    boolean keep() {
-        return holder != null && fence() && !hasLost;
-    }
-
-    /// Runs `taking` until all that it takes is in one place that is good. From then on the commit
-    /// is void if that is lost.
-    void fenceAfter(Runnable taking) {
-        isPlaceKnown = false;
-        while (true) {
-            try {
-                var present = place();
-                taking.run();
-                if (isIn(present) && fence()) {
-                    return;
-                }
-            } catch (Holder.LostException _) {
-                lose();
-            }
-        }
-    }
-
-    /// From now on the commit is void once another node leads. False if the place was lost.
-    private boolean fence() {
-        if (!guard(NO_TABLE)) {
-            return false;
-        }
-        if (term == 0) {
-            term = goodTerm;
-        }
-        return true;
-    }
-
-    /// The transaction is about to commit under an id that whoever keeps the locks has not heard
-    /// of. False if it may not, since it has lost what it relied on.
-    boolean commitUnder(TxnId id) {
-        var present = holder;
-        if (present == null || !isGuarded) {
-            return true;
-        }
-        try {
-            present.commitUnder(id);
-            return !isVoid;
-        } catch (Holder.LostException _) {
-            return false;
-        }
-    }
-
-    /// Where the last lock was taken.
-    @Nullable Holder present() {
-        return holder;
-    }
-
-    boolean isIn(@Nullable Holder place) {
-        return place != null && place.equals(holder);
-    }
-
-    /// After it the lock is looked for where it is now. A leader that nobody reaches for locks must
-    /// not hold a statement up for ever.
-    private void lose() {
-        isPlaceKnown = false;
-        if (isCancelled) {
-            throw LockTable.cancelled();
-        }
-        long now = System.nanoTime();
-        if (losses == 0 || now - lostLast > LOSSES_APART_NANOS) {
-            losses = 0;
-            lostFirst = now;
-        }
-        losses++;
-        lostLast = now;
-        if (now - lostFirst > PATIENCE_NANOS) {
-            throw new SqlException(
-                            SqlState.CANNOT_CONNECT_NOW,
-                            "the database system has no leader that can be reached")
-                    .withDetail("This node cannot ask the leader for locks.");
-        }
-    }
-
-    /// False if the place was lost.
-    private boolean guard(byte[] descriptor) {
-        try {
-            goodTerm = place().guard(ids, descriptor);
-            isGuarded = true;
-            if (descriptor.length > 0 && term == 0) {
-                term = goodTerm;
-            }
-            return true;
-        } catch (Holder.LostException _) {
-            lose();
-            return false;
-        }
-    }
-
-    private boolean take(LockRequest request, Wait wait) {
-        while (true) {
-            try {
-                return place().take(request, wait == Wait.BLOCK, timeoutNanos);
-            } catch (Holder.LostException _) {
-                lose();
-            }
-        }
-    }
-
-    /// What a lost place held is not locked again: whoever took it meanwhile decides, and the
-    /// commit finds out.
-    Holder place() {
-        var present = holder;
-        if (present != null && (isPlaceKnown || !present.isLost())) {
-            isPlaceKnown = true;
-            return present;
-        }
-        if (present != null) {
-            hasLost = true;
-            isVoid |= isGuarded;
-            present.release();
-        }
-        var next = places.get();
-        holder = next;
-        isPlaceKnown = true;
-        if (isCancelled) {
-            next.cancel();
-        }
-        return next;
-    }
-
-    /// Of a place that is lost there is nothing to inherit.
-    void handOver(Key key, OwnLocks heir) {
-        var present = holder;
-        try {
-            if (present != null && !present.isLost()) {
-                present.handOver(key, heir.place());
-            }
-        } catch (Holder.LostException _) {
-            // Another node has just begun to lead.
-        }
-    }
-
-    void giveBack(Key key) {
-        var heir = new OwnLocks(places, ids, timeoutNanos);
-        handOver(key, heir);
-        heir.release();
     }
 
     void cancel() {
@@ -387,48 +101,380 @@ final class OwnLocks implements LocksInUse {
         }
     }
 
-    /// Leaves everything to whoever releases it later.
-    Holder leave() {
-        var present = holder == null ? place() : holder;
-        holder = null;
+    /// How many keys are locked.
+    int size() {
+        return held.size();
+    }
+
+    int modes(Key key) {
+        return held.getOrDefault(key, 0);
+    }
+
+    boolean holds(LockRequest request) {
+        return request.isIncludedIn(modes(request.key()));
+    }
+
+    /// False only with [Wait#NEVER].
+    boolean take(LockRequest request, Wait wait) {
+        return holds(request)
+                || atLeader(present -> {
+                    checkKept(!request.isForReading());
+                    boolean isTaken = present.take(request, wait == Wait.BLOCK, timeoutNanos);
+                    if (isTaken) {
+                        record(present, List.of(request));
+                    }
+                    return isTaken;
+                });
+    }
+
+    /// A grant of a leader that is lost by now does not count: a reclaim may have missed it.
+    private void record(Holder granter, List<LockRequest> requests) {
+        mutex.lock();
+        try {
+            if (!granter.equals(holder) || granter.isLost()) {
+                throw new LostException();
+            }
+            for (var request : requests) {
+                int before = modes(request.key());
+                if (isMarked) {
+                    undo.add(new Undo(request.key(), before));
+                }
+                held.put(request.key(), before | request.bit());
+            }
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// See [Holder#takeSoon].
+    boolean takeSoon(LockRequest request) {
+        var present = pending.isEmpty() ? holder : pendingAt;
+        if (present == null || holds(request) || !present.takeSoon(request, timeoutNanos)) {
+            return false;
+        }
+        pendingAt = present;
+        pending.add(request);
+        return true;
+    }
+
+    /// See [Holder#awaitTaken].
+    void awaitTaken(boolean isWanted) {
+        var granter = pendingAt;
+        if (granter == null) {
+            return;
+        }
+        var requests = List.copyOf(pending);
+        pendingAt = null;
+        pending.clear();
+        boolean isGranted = false;
+        try {
+            granter.awaitTaken(isWanted);
+            if (isWanted) {
+                record(granter, requests);
+                isGranted = true;
+            }
+        } catch (LostException _) {
+            if (isWanted) {
+                requests.forEach(request -> take(request, Wait.BLOCK));
+                isGranted = true;
+            }
+        } finally {
+            if (!isGranted) {
+                granter.awaitTaken(false);
+                var kept = new HashMap<Key, Integer>();
+                requests.forEach(request -> kept.put(request.key(), modes(request.key())));
+                reduce(kept);
+            }
+        }
+    }
+
+    int mark() {
+        isMarked = true;
+        return undo.size();
+    }
+
+    /// Gives back all locks that were taken since the mark.
+    void rollbackTo(int mark) {
+        var kept = new HashMap<Key, Integer>();
+        while (undo.size() > mark) {
+            var last = undo.removeLast();
+            kept.put(last.key, last.modes);
+        }
+        reduce(kept);
+    }
+
+    /// Keeps only these modes of these keys. Never fails.
+    void reduce(Map<Key, Integer> kept) {
+        mutex.lock();
+        try {
+            kept.forEach((key, modes) ->
+                    held.computeIfPresent(
+                            key, (_, now) -> (now & modes) == 0 ? null : now & modes));
+            var present = holder;
+            if (present != null && !kept.isEmpty()) {
+                present.reduce(kept);
+            }
+        } catch (LostException _) {
+            // The next leader only hears of what is still held.
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// Whether locks were forfeited.
+    boolean hasLost() {
+        return loss != Loss.NONE;
+    }
+
+    /// Throws 40001 if locks were forfeited.
+    ///
+    /// @param isWriting else the loss of read locks does not matter
+    void checkKept(boolean isWriting) {
+        if (loss == Loss.OTHERS || (loss == Loss.READ_LOCKS && isWriting)) {
+            throw lost();
+        }
+    }
+
+    static SqlException lost() {
+        return new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access because the transaction has lost its locks")
+                .withDetail(
+                        "The leader has changed or was out of reach, and another session may have"
+                                + " had one of the locks meanwhile.")
+                .withHint("The transaction might succeed if retried.");
+    }
+
+    /// Before a commit: makes sure that the transaction and its session hold all their locks under
+    /// one leader, which will annul the commit before it takes them away. Answers the term that the
+    /// commit must name; 0 if there are no locks.
+    ///
+    /// @param advisory the session's locks
+    /// @param commit the id of the commit, which is not always `number`
+    long fence(OwnLocks advisory, long number, TxnId commit) {
+        if (holder == null && advisory.holder == null) {
+            return 0;
+        }
+        return atLeader(present -> {
+            var other = advisory.holder == null ? present : advisory.current();
+            checkKept(true);
+            advisory.checkKept(true);
+            if (commit.high() != 0) {
+                present.commitUnder(commit);
+            }
+            long term = present.guard(number, NO_TABLE);
+            if (term != other.tenure().term() || other.isLost() || present.isLost()) {
+                throw new LostException();
+            }
+            return term;
+        });
+    }
+
+    /// For a commit that writes nothing: 40001 if a lock other than a read lock is lost.
+    void checkAtEnd() {
+        var present = holder;
+        if (present != null && present.isLost() && !holdsOnlyReadLocks()) {
+            var _ = atLeader(Holder::tenure);
+        }
+        checkKept(false);
+    }
+
+    private boolean holdsOnlyReadLocks() {
+        return held.entrySet().stream()
+                .allMatch(lock ->
+                        lock.getKey().bytes()[0] == LockRequest.TABLE
+                                && lock.getValue() == 1 << TableLock.ACCESS_SHARE);
+    }
+
+    /// Tells the leader that a transaction stores rows ahead, so that it does not delete them as
+    /// left over. Each later leader is told too.
+    void announce(long number) {
+        var _ =
+                atLeader(present -> {
+                    present.guard(number, NO_TABLE);
+                    record(present, List.of());
+                    announced = number;
+                    return true;
+                });
+    }
+
+    /// See [DescriptorRenewals].
+    void renew(long number, byte[] descriptor) {
+        var _ = atLeader(present -> present.guard(number, descriptor));
+    }
+
+    /// Runs `work` until a leader has answered it. Ends with 57P03 if none does for long.
+    private <T> T atLeader(Function<Holder, T> work) {
+        long began = 0;
+        while (true) {
+            long tried = System.nanoTime();
+            try {
+                return work.apply(current());
+            } catch (LostException _) {
+                // A long wait for a lock does not count as time without a leader.
+                long now = System.nanoTime();
+                began = began == 0 || now - tried > PATIENCE_NANOS / 2 ? now : began;
+                pause(now - began);
+            }
+        }
+    }
+
+    private void pause(long waitedNanos) {
+        if (isCancelled) {
+            throw LockTable.cancelled();
+        }
+        if (waitedNanos > PATIENCE_NANOS) {
+            throw new SqlException(
+                            SqlState.CANNOT_CONNECT_NOW,
+                            "the database system has no leader that can be reached")
+                    .withDetail("This node cannot ask the leader for locks.");
+        }
+        LockSupport.parkNanos(RETRY_NANOS + Math.min(waitedNanos / 16, 10 * RETRY_NANOS));
+    }
+
+    private Holder current() {
+        var present = holder;
+        while (present == null || present.isLost()) {
+            moveFrom(present);
+            present = holder;
+            if (present != null && present.isLost()) {
+                throw new LostException();
+            }
+        }
         return present;
     }
 
-    /// Takes back what [#leave] gave.
-    void takeBack(Holder place) {
-        holder = place;
-    }
-
-    /// Nobody knows what became of the commit. If it relies on its locks they stay, until `decide`
-    /// has found that out; a thread of their own tries that.
-    void releaseAfter(Runnable decide) {
-        var present = holder;
-        if (present == null || !isGuarded) {
-            return;
-        }
-        holder = null;
-        Thread.ofVirtual().name("sql-undecided").start(() -> releaseAfter(decide, present));
-    }
-
-    private static void releaseAfter(Runnable decide, Holder place) {
+    /// Replaces a lost holder by one at the present leader, unless another thread was faster.
+    private void moveFrom(@Nullable Holder former) {
+        var next = owners.open(session, isOnNode);
+        mutex.lock();
         try {
-            while (!place.isLost()) {
-                try {
-                    decide.run();
-                    return;
-                } catch (SqlException _) {
-                    LockSupport.parkNanos(RETRY_NANOS);
+            if (Objects.equals(former, holder)) {
+                if (former == null) {
+                    owners.add(this);
+                } else {
+                    reclaim(former, next);
+                }
+                holder = next;
+                if (isCancelled) {
+                    next.cancel();
                 }
             }
         } finally {
-            place.release();
+            boolean isUsed = next.equals(holder);
+            mutex.unlock();
+            var unused = isUsed ? former : next;
+            if (unused != null) {
+                unused.release();
+            }
         }
     }
 
-    void release() {
+    private void reclaim(Holder former, Holder next) {
+        if (!held.isEmpty() && !next.reclaim(former.tenure(), held)) {
+            var nothing = new HashMap<Key, Integer>();
+            held.keySet().forEach(key -> nothing.put(key, 0));
+            next.reduce(nothing);
+            loss = loss != Loss.OTHERS && holdsOnlyReadLocks() ? Loss.READ_LOCKS : Loss.OTHERS;
+            held.clear();
+        }
+        if (announced != 0) {
+            next.guard(announced, NO_TABLE);
+        }
+    }
+
+    /// Whether the locks are lost and the caller shall run [#recoverInBackground]. Any thread.
+    boolean beginRecovery() {
         var present = holder;
+        return present != null && present.isLost() && isRecovering.compareAndSet(false, true);
+    }
+
+    void recoverInBackground() {
+        try {
+            recover();
+        } finally {
+            isRecovering.set(false);
+        }
+    }
+
+    /// Tries once to reclaim the locks, if they are lost. Any thread.
+    void recover() {
+        var present = holder;
+        try {
+            if (present != null && present.isLost()) {
+                moveFrom(present);
+            }
+        } catch (LostException | SqlException _) {
+            // No leader answers yet, and the next try follows soon.
+        }
+    }
+
+    /// Adds the table and advisory locks, and the lock that is waited for. Any thread.
+    void show(List<ShownLock> shown) {
+        int pid = session;
+        if (pid != 0) {
+            held.forEach((key, modes) -> {
+                if (!LockRequest.isRow(key)) {
+                    ShownLock.addHeld(shown, pid, key, modes);
+                }
+            });
+            var awaited = awaited();
+            if (awaited != null) {
+                shown.add(awaited);
+            }
+        }
+    }
+
+    /// Any thread.
+    @Nullable ShownLock awaited() {
+        var present = holder;
+        return present == null ? null : present.awaited();
+    }
+
+    /// Ends this owner, but leaves the locks to the caller, who releases them when a commit is
+    /// decided. They are not reclaimed, since that commit is void under another leader.
+    @Nullable Holder detach() {
+        var present = leave();
+        if (present != null) {
+            present.detach();
+        }
+        return present;
+    }
+
+    /// Takes back what [#detach] gave.
+    void takeBack(Holder detached) {
+        holder = detached;
+        owners.add(this);
+    }
+
+    private @Nullable Holder leave() {
+        if (holder == null) {
+            return null;
+        }
+        mutex.lock();
+        try {
+            var present = holder;
+            holder = null;
+            owners.remove(this);
+            return present;
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// Gives back everything. The owner may be used again, as a new one.
+    void release() {
+        var granter = pendingAt;
+        if (granter != null) {
+            granter.awaitTaken(false);
+            pendingAt = null;
+            pending.clear();
+        }
+        var present = leave();
         if (present != null) {
             present.release();
         }
+        held.clear();
+        loss = Loss.NONE;
     }
 }

@@ -8,7 +8,6 @@ import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// Commits that return before a majority has them, for `synchronous_commit = off`.
@@ -61,7 +60,10 @@ final class PromisedCommits {
         boolean isAfterOthers = session.isUnderWay();
         session.checkNothingLost();
         boolean isFree = effects.lockTerm() == 0 || effects.lockTerm() == term;
-        var fenced = isFree && term != 0 ? fenced(transaction, effects, term) : effects;
+        var fenced =
+                isFree && term != 0
+                        ? effects.under(effects.id(), term).within(effects.timeoutMillis())
+                        : effects;
         if (author != null
                 && term != 0
                 && fenced.lockTerm() == term
@@ -74,33 +76,14 @@ final class PromisedCommits {
         return replica.commitForClient(isAfterOthers ? fenced : effects);
     }
 
-    /// Void in another term. So the locks of tables are enough, and their descriptors may get new
-    /// revisions: some changes of them do not wait for writers.
-    private static Effects fenced(StoreTransaction transaction, Effects effects, long term) {
-        var expects = new ArrayList<Expect>(effects.expects().size());
-        for (var expect : effects.expects()) {
-            boolean isTable = transaction.tables.isLockedForWriting(expect.key());
-            expects.add(isTable ? new Expect.Present(expect.key()) : expect);
-        }
-        return new Effects(
-                        effects.id(),
-                        effects.readAt(),
-                        term,
-                        effects.writes(),
-                        expects,
-                        effects.ranges())
-                .within(effects.timeoutMillis());
-    }
-
     private boolean isDecided(StoreTransaction transaction, Effects effects) {
         if (transaction.isolation() == Isolation.SERIALIZABLE || !effects.ranges().isEmpty()) {
             return false;
         }
         for (var expect : effects.expects()) {
             boolean isKept =
-                    transaction.tables.isLockedForWriting(expect.key())
-                            || (isRow(expect.key())
-                                    && transaction.locks.holdsRow(expect.key(), mode(expect)));
+                    isRow(expect.key())
+                            && transaction.locks.holds(new LockRequest(expect.key(), mode(expect)));
             if (!isKept || !isMet(expect)) {
                 return false;
             }
@@ -159,7 +142,8 @@ final class PromisedCommits {
             Author author,
             EarlyWindow.Place place) {
         long id = effects.id().low();
-        var locks = transaction.locks.leave();
+        var locks = transaction.locks.detach();
+        var decided = transaction.session.beginCommit();
         session.begin(effects.lockTerm());
         numbers.end(id, TransactionStatus.IN_PROGRESS);
         @Nullable Answer answer = null;
@@ -175,15 +159,21 @@ final class PromisedCommits {
                                     numbers.end(id, TransactionStatus.ABORTED);
                                 }
                                 place.leave();
-                                locks.release();
+                                if (locks != null) {
+                                    locks.release();
+                                }
                                 session.end(id, isLost);
+                                decided.complete(true);
                             });
             isPromised = answer == null;
         } finally {
             if (!isPromised) {
                 place.leave();
-                transaction.locks.takeBack(locks);
+                if (locks != null) {
+                    transaction.locks.takeBack(locks);
+                }
                 session.end(id, false);
+                decided.complete(true);
             }
         }
         return answer == null ? Answer.COMMITTED : answer;

@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.Records;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /// What a transaction relied on, to be checked when its commit is applied. One thread.
 final class Reliance {
-
-    private static final byte DESCRIPTOR = 'r';
 
     private final FreshRanges fresh;
     private final Map<Key, Expect> keys = new HashMap<>();
@@ -82,18 +79,9 @@ final class Reliance {
         if (before instanceof Expect.Present) {
             keys.put(expect.key(), expect);
         }
-        if (isMarked
-                && (before == null || before instanceof Expect.Present)
-                && !isLasting(expect.key())) {
+        if (isMarked && (before == null || before instanceof Expect.Present)) {
             changes.add(new Change(expect.key(), before));
         }
-    }
-
-    /// Whether a savepoint takes back neither the lock of this key nor what is known of it: it is
-    /// the descriptor of a table, which stays locked too.
-    static boolean isLasting(Key key) {
-        var bytes = key.bytes();
-        return bytes.length > 1 && bytes[0] == Keyspace.CATALOG && bytes[1] == DESCRIPTOR;
     }
 
     State mark() {

@@ -69,9 +69,24 @@ public interface Replica {
     /// that nobody else has led meanwhile.
     long term();
 
-    /// A place in the table of locks of the node that leads, while that is another one. Waits for
-    /// it; 57P03 if there is none.
-    Holder placeElsewhere();
+    /// The term of the last leader before this node, which leads in `term`; 0 if that is not known.
+    long termBefore(long term);
+
+    /// Has all other members that answer reclaim their locks from this node, which has just begun
+    /// to lead in `term`. Returns when they are done, or too slow.
+    void awaitReclaims(long term);
+
+    /// Whether [#status] still knows all that was decided after this revision.
+    boolean remembersOutcomesSince(long revision);
+
+    /// A new owner in the lock table of the leader, while that is another node. Waits for a leader;
+    /// 57P03 if there is none.
+    ///
+    /// @param session the process id of the owner
+    Holder placeElsewhere(int session);
+
+    /// The sessions that a session waits for, as the leader knows them; empty if none answers.
+    List<Integer> blockersElsewhere(int session);
 
     /// See [Database#countElsewhere].
     byte[] countElsewhere(byte[] question);
@@ -157,8 +172,8 @@ public interface Replica {
             this(id, 0, 0, writes, expects, List.of());
         }
 
-        Effects under(TxnId other) {
-            return new Effects(other, readAt, lockTerm, writes, expects, ranges);
+        Effects under(TxnId other, long term) {
+            return new Effects(other, readAt, term, writes, expects, ranges);
         }
 
         Effects within(long millis) {
@@ -168,6 +183,8 @@ public interface Replica {
 
     enum Answer {
         COMMITTED,
-        CONFLICT
+        CONFLICT,
+        /// The leader in whose term the locks were held leads no longer.
+        WRONG_TERM
     }
 }

@@ -12,7 +12,7 @@ final class Savepoints {
     private final Moves moves;
     private final Reliance reliance;
     private final OwnLocks locks;
-    private final KeptLocks kept;
+    private final TablesInUse tables;
     private final List<Mark> marks = new ArrayList<>();
 
     /// Marks before this one can no longer be returned to.
@@ -23,8 +23,7 @@ final class Savepoints {
             DeferredChecks.State deferred,
             int moves,
             Reliance.State relied,
-            int locks,
-            int kept) {}
+            int locks) {}
 
     Savepoints(
             WriteBuffer buffer,
@@ -32,8 +31,8 @@ final class Savepoints {
             Moves moves,
             Reliance reliance,
             OwnLocks locks,
-            KeptLocks kept) {
-        this.kept = kept;
+            TablesInUse tables) {
+        this.tables = tables;
         this.buffer = buffer;
         this.deferred = deferred;
         this.moves = moves;
@@ -48,24 +47,29 @@ final class Savepoints {
                         deferred.mark(),
                         moves.mark(),
                         reliance.mark(),
-                        locks.mark(),
-                        kept.mark()));
+                        locks.mark()));
         return marks.size() - 1;
     }
 
+    /// The locks stay.
+    ///
     /// @param isReadRelied whether what was read since counts all the same
     void rollbackTo(int number, boolean isReadRelied) {
         var mark = marks.get(number);
         buffer.rollbackTo(mark.writes);
         deferred.rollbackTo(mark.deferred);
         moves.rollbackTo(mark.moves);
-        kept.rollbackTo(mark.kept);
+
         if (!isReadRelied) {
             // What nobody relies on any more, others may change.
             reliance.rollbackTo(mark.relied);
-            locks.rollbackTo(mark.locks);
         }
         marks.subList(number + 1, marks.size()).clear();
+    }
+
+    void unlockSince(int number) {
+        locks.rollbackTo(marks.get(number).locks);
+        tables.forgetChecks();
     }
 
     void check(int number) {

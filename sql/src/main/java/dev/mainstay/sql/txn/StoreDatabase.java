@@ -4,7 +4,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
-import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -25,6 +24,7 @@ public final class StoreDatabase implements Database {
 
     private final Replica replica;
     private final NodeLocks locks;
+    private final LockOwners owners;
     private final Attempts attempts;
     private final LeaderSnapshots leaderSnapshots;
 
@@ -44,7 +44,8 @@ public final class StoreDatabase implements Database {
 
     public StoreDatabase(Replica replica) {
         this.replica = replica;
-        locks = new NodeLocks(replica);
+        owners = new LockOwners(replica);
+        locks = owners.locks();
         attempts = new Attempts(replica);
         leaderSnapshots = new LeaderSnapshots(replica);
         promised = new PromisedCommits(replica, numbers);
@@ -52,30 +53,23 @@ public final class StoreDatabase implements Database {
 
     @Override
     public Transaction begin(
-            Transaction.Isolation isolation, boolean isReadOnly, long lockTimeoutMillis) {
+            Transaction.Isolation isolation,
+            boolean isReadOnly,
+            long lockTimeoutMillis,
+            SessionLocks session) {
         return new StoreTransaction(
                 replica,
                 numbers::begin,
-                this::place,
+                owners,
+                session,
                 isolation,
                 isReadOnly,
                 LockTable.nanos(lockTimeoutMillis));
     }
 
     @Override
-    public Transaction beginOnNode(long lockTimeoutMillis) {
-        return new StoreTransaction(
-                replica,
-                numbers::begin,
-                locks::openLasting,
-                Transaction.Isolation.READ_COMMITTED,
-                true,
-                LockTable.nanos(lockTimeoutMillis));
-    }
-
-    private Holder place() {
-        long term = replica.term();
-        return term == 0 ? replica.placeElsewhere() : locks.open(term);
+    public SessionLocks newSession(int processId) {
+        return new SessionLocks(owners, processId);
     }
 
     /// For the transactions of other nodes, while this one leads.
@@ -86,6 +80,10 @@ public final class StoreDatabase implements Database {
     /// Deletes some of what failed transactions and dropped tables left; false when nothing is
     /// left. For the node that leads, one thread at a time.
     public boolean tidy() {
+        if (!locks.awaitServing()) {
+            // Loads of other nodes are not known yet.
+            return false;
+        }
         var transaction = begin(Transaction.Isolation.READ_COMMITTED, false, 0);
         try {
             transaction.beginStatement(false);
@@ -112,18 +110,6 @@ public final class StoreDatabase implements Database {
         }
     }
 
-    private static SqlException conflict(Transaction.Isolation isolation) {
-        return isolation == Transaction.Isolation.SERIALIZABLE
-                ? new SqlException(
-                                SqlState.T_R_SERIALIZATION_FAILURE,
-                                "could not serialize access due to read/write dependencies among"
-                                        + " transactions")
-                        .withHint("The transaction might succeed if retried.")
-                : new SqlException(
-                        SqlState.T_R_SERIALIZATION_FAILURE,
-                        "could not serialize access due to concurrent update");
-    }
-
     @Override
     public Attempt attempt(String key) {
         return attempts.next(key);
@@ -132,20 +118,6 @@ public final class StoreDatabase implements Database {
     @Override
     public @Nullable TransactionStatus outcome(String key) {
         return attempts.outcome(key);
-    }
-
-    private static Replica.@Nullable Effects effects(
-            StoreTransaction transaction, @Nullable Attempt attempt) {
-        var effects = transaction.effects();
-        if (attempt == null) {
-            return effects;
-        }
-        if (!transaction.locks.commitUnder(attempt.id())) {
-            throw conflict(transaction.isolation());
-        }
-        // The log shall know of it also if it found nothing to change.
-        var known = effects == null ? new Replica.Effects(0, List.of(), List.of()) : effects;
-        return known.under(attempt.id());
     }
 
     @Override
@@ -168,7 +140,7 @@ public final class StoreDatabase implements Database {
         if (attempt.isCommitted()) {
             return Replica.Answer.COMMITTED;
         }
-        numbers.proposeAs(transaction.knownId(), effects.id());
+        numbers.proposeAs(transaction.number.known(), effects.id());
         return attempts.commit(attempt.key(), effects);
     }
 
@@ -194,39 +166,7 @@ public final class StoreDatabase implements Database {
             StoreTransaction mine,
             @Nullable Attempt attempt,
             Function<Replica.Effects, Replica.Answer> log) {
-        try {
-            var effects = effects(mine, attempt);
-            if (effects != null && mine.isLocal()) {
-                replica.replay().checkIsNewest();
-            }
-            if (effects == null) {
-                numbers.end(mine.knownId(), TransactionStatus.COMMITTED);
-            } else if (log.apply(effects) == Replica.Answer.CONFLICT) {
-                throw conflict(mine.isolation());
-            }
-            if (attempt != null) {
-                // The log knows it by its key only.
-                numbers.end(mine.knownId(), TransactionStatus.COMMITTED);
-            }
-        } catch (SqlException e) {
-            boolean isUnknown = e.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
-            numbers.end(
-                    mine.knownId(),
-                    isUnknown ? TransactionStatus.IN_PROGRESS : TransactionStatus.ABORTED);
-            if (isUnknown) {
-                var id = attempt == null ? new TxnId(0, mine.knownId()) : attempt.id();
-                mine.locks.releaseAfter(() -> replica.annul(id));
-            }
-            if (isUnknown && attempt != null) {
-                throw e.withHint(
-                        "SELECT ha.outcome('%s') tells."
-                                .formatted(attempt.key().replace("'", "''")));
-            }
-            throw e;
-        } finally {
-            mine.end();
-            numbers.end(mine.knownId());
-        }
+        new Commit(replica, numbers, attempts, mine, attempt).run(log);
     }
 
     @Override
@@ -243,7 +183,7 @@ public final class StoreDatabase implements Database {
     public void rollback(Transaction transaction) {
         var mine = (StoreTransaction) transaction;
         mine.end();
-        numbers.end(mine.knownId(), TransactionStatus.ABORTED);
+        numbers.end(mine.number.known(), TransactionStatus.ABORTED);
     }
 
     @Override
@@ -328,8 +268,8 @@ public final class StoreDatabase implements Database {
     }
 
     @Override
-    public LocksInUse locksInUse(Transaction transaction) {
-        return ((StoreTransaction) transaction).locks;
+    public LockOwners lockOwners() {
+        return owners;
     }
 
     /// What the log says counts: a commit without an answer may have come through.

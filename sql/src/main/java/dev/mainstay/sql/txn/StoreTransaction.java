@@ -5,9 +5,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.Map;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction over a [Replica]: reads a view, keeps its writes in memory, and at the end becomes
@@ -22,17 +23,16 @@ final class StoreTransaction implements Transaction {
 
     private final Replica replica;
 
-    /// Hears of the transaction's number before it is used.
-    private final LongConsumer begun;
-
+    final TransactionNumber number;
     final OwnLocks locks;
+    final SessionLocks session;
     private final Isolation isolation;
     private final boolean isReadOnly;
     private final WriteBuffer buffer = new WriteBuffer();
     private final FreshRanges fresh;
     private final Reliance reliance;
 
-    final TablesInUse tables;
+    private final TablesInUse tables;
 
     private final DeferredChecks deferred = new DeferredChecks();
     final Views views = new Views();
@@ -44,34 +44,36 @@ final class StoreTransaction implements Transaction {
     private long nextCheck;
 
     private Recency recency = Recency.STRICT;
-    private long id;
 
     /// Volatile: set by other threads.
     private volatile boolean isCancelled;
 
     private final Moves moves;
-    private final KeptLocks kept;
+
     private final Savepoints savepoints;
 
     StoreTransaction(
             Replica replica,
             LongConsumer begun,
-            Supplier<Holder> places,
+            LockOwners owners,
+            SessionLocks session,
             Isolation isolation,
             boolean isReadOnly,
             long lockTimeoutNanos) {
         this.replica = replica;
-        this.begun = begun;
-        this.locks = new OwnLocks(places, this::id, lockTimeoutNanos);
+        number = new TransactionNumber(replica, begun);
+        this.session = session;
+        this.locks = new OwnLocks(owners, session.processId(), false);
+        locks.setTimeout(lockTimeoutNanos);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
-        fresh = new FreshRanges(replica, buffer, locks::announce);
+        fresh = new FreshRanges(replica, buffer, () -> locks.announce(number.publish()));
         reliance = new Reliance(fresh);
-        tables = new TablesInUse(replica, locks, reliance);
+        tables = new TablesInUse(this, replica, reliance);
         claims = new Claims(replica, locks);
         moves = new Moves(this, replica, fresh);
-        kept = new KeptLocks(this, replica, reliance, fresh);
-        savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, kept);
+
+        savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, tables);
     }
 
     @Override
@@ -86,21 +88,12 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public long id() {
-        if (id == 0) {
-            id = replica.newId();
-            begun.accept(id);
-        }
-        return id;
-    }
-
-    /// 0 if it has none.
-    long knownId() {
-        return id;
+        return number.publish();
     }
 
     @Override
     public boolean isNumbered() {
-        return id != 0 || !buffer.isEmpty();
+        return number.known() != 0 || !buffer.isEmpty();
     }
 
     @Override
@@ -113,6 +106,8 @@ final class StoreTransaction implements Transaction {
             views.show(command);
         } else {
             views.begin(isProven || isLocal() ? replica.open(recency) : replica.open(), command);
+
+            tables.noteSnapshot();
         }
     }
 
@@ -261,7 +256,7 @@ final class StoreTransaction implements Transaction {
     private void shrink() {
         // What was sent cannot be taken back alone, not even if the rest could not be sent.
         int before = savepoints.makeVoid();
-        if (fresh.sendAhead(command, id())) {
+        if (fresh.sendAhead(command, number.get())) {
             buffer.forgetOrder();
         } else {
             savepoints.restore(before);
@@ -285,14 +280,17 @@ final class StoreTransaction implements Transaction {
         if (fresh.contains(key)) {
             return true;
         }
-        var stored = Key.wrap(key);
-        int mode = strength.mode();
-        if (locks.holdsRow(stored, mode)) {
+        var request = new LockRequest(Key.wrap(key), strength.mode());
+        if (locks.holds(request)) {
             return true;
         }
         checkCancelled();
-        boolean isTaken = locks.takeRow(stored, mode, wait);
-        if (isTaken && isolation != Isolation.READ_COMMITTED && buffer.get(key) == null) {
+        boolean isTaken = locks.take(request, wait);
+        // DDL compares catalog objects itself.
+        if (isTaken
+                && isolation != Isolation.READ_COMMITTED
+                && buffer.get(key) == null
+                && key[0] != Keyspace.CATALOG) {
             Reliance.checkUnchanged(replica.record(key), seen().view().record(key), strength);
         }
         return isTaken;
@@ -313,16 +311,18 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public void awaitLock(byte[] key, Strength strength) {
-        if (!fresh.contains(key) && !locks.holdsRow(Key.wrap(key), strength.mode())) {
-            lock(key, strength, Wait.BLOCK);
-            forgetLock(key);
+        var stored = Key.wrap(key);
+        int before = locks.modes(stored);
+        lock(key, strength, Wait.BLOCK);
+        if (locks.modes(stored) != before) {
+            locks.reduce(Map.of(stored, before));
         }
     }
 
     @Override
     public void forgetLock(byte[] key) {
         if (buffer.get(key) == null && !fresh.contains(key)) {
-            locks.giveBack(Key.wrap(key));
+            locks.reduce(Map.of(Key.wrap(key), 0));
         }
     }
 
@@ -337,37 +337,18 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
-    public void handOver(byte[] key, Transaction heir) {
-        locks.handOver(Key.wrap(key), ((StoreTransaction) heir).locks);
+    public @Nullable ShownLock awaitedLock() {
+        return locks.awaited();
     }
 
     @Override
     public boolean lockTable(int relation, byte[] descriptor, int mode, Wait wait) {
-        checkCancelled();
         return tables.lock(relation, descriptor, mode, wait);
     }
 
     @Override
     public boolean relyOnTable(int relation, byte[] descriptor) {
-        if (tables.isWritten(relation)) {
-            return true;
-        }
-        checkCancelled();
-        tables.lockForWriting(relation, descriptor);
-        long revision = 0;
-        if (buffer.get(descriptor) == null) {
-            var now = replica.record(descriptor);
-            revision = Reliance.revision(now);
-            if (revision != Reliance.revision(seen().view().record(descriptor))) {
-                if (isolation == Isolation.READ_COMMITTED) {
-                    return false;
-                }
-                throw Reliance.broken("update");
-            }
-            reliance.onRecord(descriptor, now);
-        }
-        tables.addWritten(relation, revision);
-        return true;
+        return tables.use(relation, descriptor, TableLock.ROW_EXCLUSIVE);
     }
 
     /// Whether it has written or deleted a key.
@@ -378,11 +359,6 @@ final class StoreTransaction implements Transaction {
     @Override
     public Moves moves() {
         return moves;
-    }
-
-    @Override
-    public KeptLocks kept() {
-        return kept;
     }
 
     @Override
@@ -447,11 +423,25 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public int mark() {
+        // Locks that are on their way belong to what came before.
+        claims.settle();
         return savepoints.mark();
     }
 
     @Override
     public void rollbackTo(int mark) {
+        restartAt(mark);
+        savepoints.unlockSince(mark);
+    }
+
+    @Override
+    public void unlockSince(int mark) {
+        claims.giveUp();
+        savepoints.unlockSince(mark);
+    }
+
+    @Override
+    public void restartAt(int mark) {
         savepoints.check(mark);
         claims.giveUp();
         savepoints.rollbackTo(mark, isolation == Isolation.SERIALIZABLE);
@@ -479,15 +469,15 @@ final class StoreTransaction implements Transaction {
         if (buffer.isEmpty() && !fresh.hasSent()) {
             return null;
         }
-        kept.secure();
+
         if (buffer.bytes() > COMMAND_BYTES) {
-            fresh.sendAhead(FreshRanges.ALL, id());
+            fresh.sendAhead(FreshRanges.ALL, number.get());
         }
         var writes = buffer.writes();
         var relied = reliance.keys();
         fresh.finish(writes, relied, reliance.ranges());
         return new Replica.Effects(
-                id(), reliance.rangesAt(), locks.term(), writes, relied, reliance.ranges());
+                number.get(), reliance.rangesAt(), 0, writes, relied, reliance.ranges());
     }
 
     /// Gives back everything that it holds.

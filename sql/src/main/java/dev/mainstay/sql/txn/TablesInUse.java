@@ -1,60 +1,159 @@
 package dev.mainstay.sql.txn;
 
+import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/// The tables that one transaction has locked, and whose descriptors its commit relies on. One
-/// thread.
+/// The table locks of one transaction, and how its snapshots follow them. One thread.
+///
+/// A statement sees the catalog of its snapshot, which is older than its locks. So after it has
+/// locked a table it must make sure that the table is still the one that it has planned for. From
+/// then on the lock keeps out all DDL that matters to it.
 public final class TablesInUse {
-
-    private static final int ROW_EXCLUSIVE = 3;
-
+    private final StoreTransaction transaction;
     private final Replica replica;
     private final OwnLocks locks;
     private final Reliance reliance;
-    private final Map<Integer, Relied> written = new HashMap<>();
+
+    /// Tables that are locked and were found unchanged, with the set of modes.
+    private final Map<Integer, Integer> checked = new HashMap<>();
 
     /// The tables of statements that have not written all yet, and which statements.
     private final Map<Object, Set<Integer>> running = new HashMap<>();
 
-    /// Of tables that were locked for writing, and where.
-    private final Map<Key, Holder> descriptors = new HashMap<>();
+    /// Whether a lock was granted after the present snapshot was taken.
+    private boolean isLockNewer;
 
-    /// The revision of a descriptor that is known to be current, or 0 if this transaction changed
-    /// it, and where the table was locked.
-    private record Relied(long revision, @Nullable Holder place) {}
+    /// The command that took the present snapshot.
+    private int snapshotCommand = -1;
 
-    TablesInUse(Replica replica, OwnLocks locks, Reliance reliance) {
+    private boolean locksReads;
+
+    TablesInUse(StoreTransaction transaction, Replica replica, Reliance reliance) {
+        this.transaction = transaction;
         this.replica = replica;
-        this.locks = locks;
+        this.locks = transaction.locks;
         this.reliance = reliance;
     }
 
     boolean lock(int relation, byte[] descriptor, int mode, Wait wait) {
-        boolean isTaken = locks.takeTable(relation, descriptor, mode, wait);
-        if (isTaken && mode >= OwnLocks.KEEPS_WRITERS_OUT) {
-            relyAnew(relation, descriptor);
+        var request = LockRequest.ofTable(relation, mode);
+        if (locks.holds(request)) {
+            return true;
         }
-        return isTaken;
+        transaction.checkCancelled();
+        if (!locks.take(request, wait)) {
+            return false;
+        }
+        isLockNewer = true;
+        if (mode >= TableLock.SHARE && !replica.allows(Feature.FENCED_LOCKS)) {
+            renew(descriptor);
+        }
+        return true;
     }
 
-    /// The lock may have given the descriptor a new revision. Nobody else can have done that since
-    /// this transaction wrote to the table, unless its lock was lost.
-    private void relyAnew(int relation, byte[] descriptor) {
-        if (replica.term() == 0) {
-            replica.open(Recency.STRICT).close();
+    /// See [DescriptorRenewals]. The new revision is no change that this transaction fails for.
+    private void renew(byte[] descriptor) {
+        long before = Reliance.revision(replica.record(descriptor));
+        locks.renew(transaction.number.get(), descriptor);
+        replica.open(Recency.STRICT).close();
+        reliance.renew(Key.wrap(descriptor), before, Reliance.revision(replica.record(descriptor)));
+    }
+
+    /// Whether reading takes table locks from now on. A standby's session takes none.
+    public void setLocksReads(boolean locksReads) {
+        this.locksReads = locksReads;
+    }
+
+    /// Takes ACCESS SHARE on a table that a statement will read. False if DDL has changed the table
+    /// since the snapshot, which keeps the table as it was.
+    public boolean lockForReading(int relation, byte[] descriptor) {
+        if (!locksReads || locks.holds(LockRequest.ofTable(relation, TableLock.ACCESS_SHARE))) {
+            return true;
         }
-        var relied = written.get(relation);
-        if (relied != null && relied.revision != 0 && locks.isIn(relied.place)) {
-            long now = Reliance.revision(replica.record(descriptor));
-            reliance.renew(Key.wrap(descriptor), relied.revision, now);
-            written.put(relation, new Relied(now, relied.place));
+        var _ = lock(relation, descriptor, TableLock.ACCESS_SHARE, Wait.BLOCK);
+        // With READ COMMITTED the caller renews its snapshot anyway.
+        return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(descriptor);
+    }
+
+    /// A scan begins. A SERIALIZABLE commit then relies on the table's descriptor too, since DDL
+    /// may give the rows other keys than those that it has read.
+    public void beginScan(int relation, byte[] descriptor) {
+        var _ = lockForReading(relation, descriptor);
+        if (transaction.isolation() == Isolation.SERIALIZABLE) {
+            // This read makes the commit rely on the key.
+            var _ = transaction.get(descriptor);
         }
+    }
+
+    /// Locks a table whose newest rows a statement locks or writes. False if DDL has changed the
+    /// table since the snapshot.
+    public boolean use(int relation, byte[] descriptor, int mode) {
+        if ((checked.getOrDefault(relation, 0) & 1 << mode) != 0) {
+            return true;
+        }
+        var _ = lock(relation, descriptor, mode, Wait.BLOCK);
+        if (!isCurrent(descriptor)) {
+
+            return false;
+        }
+        checked.merge(relation, 1 << mode, (a, b) -> a | b);
+        return true;
+    }
+
+    private boolean isCurrent(byte[] descriptor) {
+        if (!isBehind() || transaction.hasWritten(descriptor)) {
+            return true;
+        }
+        var seen = transaction.getCommitted(descriptor);
+        var now = Row.of(replica.record(descriptor));
+        return seen == null ? now == null : seen.isSame(now);
+    }
+
+    /// A statement has just taken a snapshot.
+    void noteSnapshot() {
+        isLockNewer = false;
+        snapshotCommand = transaction.lastCommand();
+    }
+
+    /// With READ COMMITTED, replaces the snapshot of the present statement if it may lack what the
+    /// earlier holders of its table locks have committed. False if the snapshot stays.
+    public boolean renewView() {
+        boolean isRenewed =
+                isLockNewer && transaction.isolation() == Isolation.READ_COMMITTED && isBehind();
+        isLockNewer = false;
+        if (isRenewed) {
+            transaction.views.begin(replica.open(), transaction.seenCommand());
+        }
+        return isRenewed;
+    }
+
+    /// Whether this node has applied anything since the present snapshot.
+    private boolean isBehind() {
+        return replica.lsn() > transaction.views.seen().view().position().lsn();
+    }
+
+    /// The transaction has only looked at the catalog so far. Its next statement takes the snapshot
+    /// that REPEATABLE READ and SERIALIZABLE keep.
+    public void deferSnapshot() {
+        transaction.views.makeProvisional();
+    }
+
+    /// Whether the present statement may begin again with a newer snapshot: with READ COMMITTED, or
+    /// if no earlier statement has used the snapshot.
+    public boolean isSnapshotReplaceable() {
+        return transaction.isolation() == Isolation.READ_COMMITTED
+                || snapshotCommand == transaction.lastCommand();
+    }
+
+    /// Some locks were given back.
+    void forgetChecks() {
+        checked.clear();
     }
 
     /// Until [#endWriting] the statement relies on the table as it is, also against its own code.
@@ -68,26 +167,5 @@ public final class TablesInUse {
 
     public boolean isBeingWritten(int relation) {
         return running.values().stream().anyMatch(tables -> tables.contains(relation));
-    }
-
-    boolean isWritten(int relation) {
-        return written.containsKey(relation);
-    }
-
-    /// Locks a table whose rows are about to be written.
-    void lockForWriting(int relation, byte[] descriptor) {
-        lock(relation, descriptor, ROW_EXCLUSIVE, Wait.BLOCK);
-        descriptors.put(Key.wrap(descriptor), locks.place());
-    }
-
-    /// Whether the key is the descriptor of a table whose lock this transaction has for its rows.
-    boolean isLockedForWriting(Key descriptor) {
-        var place = descriptors.get(descriptor);
-        return place != null && locks.isIn(place) && !place.isLost();
-    }
-
-    /// @param revision of the descriptor; 0 for an own one
-    void addWritten(int relation, long revision) {
-        written.put(relation, new Relied(revision, locks.place()));
     }
 }

@@ -165,23 +165,17 @@ public interface Transaction {
     /// From now on locks are waited for at most so long; 0 is for ever.
     void setLockTimeout(long millis);
 
-    /// Another transaction of the same session gets the lock of a key that this one holds.
-    void handOver(byte[] key, Transaction heir);
-
-    /// A table's lock; `mode` 1 (ACCESS SHARE) to 8 (ACCESS EXCLUSIVE), as PostgreSQL counts. One
-    /// that keeps writers out may give the descriptor a new revision.
+    /// Locks a table in a mode of [TableLock]; false only with [Wait#NEVER].
     boolean lockTable(int relation, byte[] descriptor, int mode, Wait wait);
 
-    /// Locks a table whose rows are about to be written (ROW EXCLUSIVE), and relies on its
-    /// descriptor for the commit. False if the descriptor changed since the view: then the
-    /// statement must be planned again.
+    /// [TablesInUse#use] for a table whose rows are about to be written.
     boolean relyOnTable(int relation, byte[] descriptor);
+
+    /// The lock that it waits for, or null. Any thread.
+    @Nullable ShownLock awaitedLock();
 
     /// Where rows are whose keys have changed.
     Moves moves();
-
-    /// The locks that its keys rest on.
-    KeptLocks kept();
 
     /// Whether the present command wrote or deleted this key, or code within it.
     boolean hasJustWritten(byte[] key);
@@ -209,10 +203,16 @@ public interface Transaction {
 
     TablesInUse tables();
 
-    /// A mark to which [#rollbackTo] takes writes and expectations back. Marks nest.
+    /// A mark to which [#rollbackTo] takes writes, expectations and locks back. Marks nest.
     int mark();
 
     void rollbackTo(int mark);
+
+    /// As [#rollbackTo], but the locks stay, for a statement that begins again.
+    void restartAt(int mark);
+
+    /// Gives back the locks that were taken since a mark. Only [#rollbackTo] may follow.
+    void unlockSince(int mark);
 
     /// Ends whatever this transaction waits for, and its statement, with 57014.
     void cancel();

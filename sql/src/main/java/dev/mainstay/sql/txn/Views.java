@@ -26,6 +26,7 @@ final class Views {
     private int entered;
 
     private boolean isExpired;
+    private boolean isProvisional;
 
     /// What the last statement with an unproven snapshot took for granted; null if there was none.
     LeaderSnapshots.@Nullable Leadership assumed;
@@ -33,8 +34,14 @@ final class Views {
     /// When the oldest view was opened, by [System#nanoTime]; 0 without any. Volatile: others look.
     private volatile long sinceNanos;
 
+    /// Whether there is a snapshot that a transaction with one snapshot must keep.
     boolean hasBegun() {
-        return seen != null || isExpired;
+        return (seen != null && !isProvisional) || isExpired;
+    }
+
+    /// The next statement replaces the present view, whatever the isolation level.
+    void makeProvisional() {
+        isProvisional = true;
     }
 
     /// Any thread.
@@ -78,6 +85,7 @@ final class Views {
         }
         seen = new Seen(view, command);
         isKept = false;
+        isProvisional = false;
     }
 
     private void closePresent() {

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.StoreDatabase;
 import dev.mainstay.sql.txn.Transaction;
@@ -103,12 +101,10 @@ class SessionCatalogTest {
     @Test
     void sameName_isGivenOnce() {
         one.create("app");
-        other.create("app");
+        var late = new CatalogEditor(database, other.transaction, other.catalog, other.statement());
         one.commit();
 
-        assertThatThrownBy(other::commit)
-                .isInstanceOfSatisfying(
-                        SqlException.class,
-                        e -> assertThat(e.state()).isEqualTo(SqlState.T_R_SERIALIZATION_FAILURE));
+        assertThatThrownBy(() -> late.put(new Namespace(late.newOid(), "app", 10)))
+                .isInstanceOf(CatalogChangedException.class);
     }
 }

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +45,8 @@ public final class MemoryReplica implements Replica {
     /// Volatile: set by tests.
     private volatile long term;
 
+    private volatile boolean isSilent;
+
     /// Volatile: set by tests.
     private volatile int format = Feature.NEWEST_FORMAT;
 
@@ -59,8 +61,8 @@ public final class MemoryReplica implements Replica {
 
     private volatile boolean isDeposed;
 
-    private @Nullable NodeLocks locks;
-    private @Nullable Supplier<Holder> way;
+    private @Nullable StoreDatabase database;
+    private @Nullable IntFunction<Holder> way;
     private final Replay replay = new Replay(this::open, () -> term() != 0);
     private UnaryOperator<byte[]> counting = question -> question;
 
@@ -90,8 +92,7 @@ public final class MemoryReplica implements Replica {
 
     /// The database of this node; only one.
     public StoreDatabase newDatabase() {
-        var database = new StoreDatabase(this);
-        locks = database.locks();
+        database = new StoreDatabase(this);
         return database;
     }
 
@@ -106,22 +107,56 @@ public final class MemoryReplica implements Replica {
     }
 
     /// By which way places in the locks of the leader are had, if not directly.
-    public void setWay(Supplier<Holder> way) {
+    public void setWay(IntFunction<Holder> way) {
         this.way = way;
     }
 
     /// Without any node that leads its own will do.
     @Override
-    public Holder placeElsewhere() {
+    public Holder placeElsewhere(int session) {
         if (way != null) {
-            return way.get();
+            return way.apply(session);
         }
         var leader = nodes.stream().filter(node -> node.term != 0).findFirst();
-        return leader.isPresent() ? leader.get().locks().openForeign() : locks().open(0);
+        return leader.isPresent()
+                ? leader.get().locks().openForeign(0, session)
+                : locks().openOnNode(session);
+    }
+
+    @Override
+    public List<Integer> blockersElsewhere(int session) {
+        return nodes.stream()
+                .filter(node -> node.term != 0)
+                .flatMap(node -> node.locks().blockers(session).stream())
+                .toList();
+    }
+
+    @Override
+    public long termBefore(long number) {
+        return number - 1;
+    }
+
+    @Override
+    public void awaitReclaims(long number) {
+        for (var node : nodes) {
+            if (node.database != null && !node.isSilent && !node.equals(this)) {
+                node.database.lockOwners().reclaimAll();
+            }
+        }
+    }
+
+    /// A new leader does not wait for the locks of this node, as after a failure.
+    public void setSilent() {
+        isSilent = true;
+    }
+
+    @Override
+    public boolean remembersOutcomesSince(long revision) {
+        return revision >= 0;
     }
 
     private NodeLocks locks() {
-        return Objects.requireNonNull(locks);
+        return Objects.requireNonNull(database).locks();
     }
 
     @Override
@@ -348,6 +383,8 @@ public final class MemoryReplica implements Replica {
         }
         return switch (verdict) {
             case Verdict.Committed _, Verdict.Done _ -> Answer.COMMITTED;
+            case Verdict.Failed(var failure, _) when failure == Verdict.Failure.WRONG_TERM ->
+                    Answer.WRONG_TERM;
             case Verdict.Conflict _, Verdict.Failed _, Verdict.Voided _ -> Answer.CONFLICT;
             default -> throw new AssertionError(verdict);
         };

@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog.system;
 
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Relation;
@@ -41,18 +42,25 @@ public final class Dependencies {
     /// All of them but those of built-in objects, which nobody can drop.
     public static List<Edge> of(CatalogView catalog) {
         var found = new Dependencies(catalog);
-        for (var object : catalog.objects()) {
-            if (object instanceof Relation relation) {
-                found.add(relation);
-            } else if (object instanceof UserType type) {
-                found.add(type);
-            } else if (object instanceof Routine routine) {
-                found.add(routine);
-            } else if (object instanceof Extension extension) {
-                found.add(extension);
-            }
-        }
+        catalog.objects().forEach(found::addObject);
         return found.edges;
+    }
+
+    /// Those that begin at one object or its parts.
+    public static List<Edge> of(CatalogObject object, CatalogView catalog) {
+        var found = new Dependencies(catalog);
+        found.addObject(object);
+        return found.edges;
+    }
+
+    private void addObject(CatalogObject object) {
+        switch (object) {
+            case Relation relation -> add(relation);
+            case UserType type -> add(type);
+            case Routine routine -> add(routine);
+            case Extension extension -> add(extension);
+            default -> {}
+        }
     }
 
     public static Node relation(int oid, int column) {

@@ -113,7 +113,9 @@ public final class AccessControl {
     /// That a role may give these columns of new rows.
     public static void checkInsert(
             CatalogView catalog, int user, Relation table, List<Integer> columns) {
-        var needed = new Access(table.oid(), 0, "a", Set.of(), Set.copyOf(columns));
+        var needed =
+                new Access(
+                        table.oid(), 0, Access.Purpose.WRITE, "a", Set.of(), Set.copyOf(columns));
         check(catalog, user, List.of(needed));
     }
 

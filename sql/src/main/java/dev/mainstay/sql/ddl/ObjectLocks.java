@@ -1,0 +1,121 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.CatalogChangedException;
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Transaction.Strength;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.HashSet;
+import java.util.Set;
+
+/// Keeps concurrent DDL from leaving an object without something that it needs. Every object that a
+/// statement stores or drops passes through here.
+///
+/// - Storing an object takes a shared lock on each object that it newly refers to.
+/// - Dropping or renaming an object takes the exclusive lock, and so waits for those statements.
+/// - After either lock, the statement begins again if the catalog that it has read is out of date
+///   in that respect: [CatalogChangedException].
+final class ObjectLocks {
+    private final Transaction transaction;
+    private final CatalogEditor editor;
+
+    /// The relations that the statement has locked in a mode of its own choice.
+    private final Set<Integer> lockedRelations = new HashSet<>();
+
+    private final Set<Key> exclusive = new HashSet<>();
+
+    /// The objects that others have referred to since the snapshot, as of the catalog `checkedAt`.
+    private final Set<Key> newlyReferenced = new HashSet<>();
+
+    private long checkedAt = -1;
+
+    ObjectLocks(Transaction transaction, CatalogEditor editor) {
+        this.transaction = transaction;
+        this.editor = editor;
+    }
+
+    /// Locks a relation that the statement is about to change.
+    void lock(Relation relation, int mode) {
+        transaction.lockTable(relation.oid(), relation.key().bytes(), mode, Wait.BLOCK);
+        lockedRelations.add(relation.oid());
+        if (mode == TableLock.ACCESS_EXCLUSIVE) {
+            lockExclusively(relation);
+        } else {
+            editor.lock(relation, Strength.NO_KEY_UPDATE);
+        }
+    }
+
+    /// Waits for all that change the object or begin to refer to it.
+    void lockExclusively(CatalogObject object) {
+        if (exclusive.add(object.key())) {
+            editor.lock(object, Strength.UPDATE);
+            if (isNewlyReferenced(object.key())) {
+                throw new CatalogChangedException();
+            }
+        }
+    }
+
+    private boolean isNewlyReferenced(Key key) {
+        var newest = editor.newestCommitted();
+        if (newest.epoch() != checkedAt) {
+            checkedAt = newest.epoch();
+            for (var changed : editor.changedIn(newest)) {
+                newlyReferenced.addAll(ObjectReferences.of(changed, newest).keySet());
+            }
+        }
+        return newlyReferenced.contains(key);
+    }
+
+    void beforePut(CatalogObject object) {
+        var before = editor.current(object);
+        if (before instanceof Relation relation && !lockedRelations.contains(relation.oid())) {
+            // Writers rely on their table lock alone to keep the descriptor as they know it.
+            lock(relation, TableLock.ACCESS_EXCLUSIVE);
+        } else if (before != null && mattersToDependents(before, object)) {
+            lockExclusively(before);
+        }
+        var catalog = editor.original();
+        var needed = ObjectReferences.of(object, catalog);
+        if (before != null) {
+            needed.keySet().removeAll(ObjectReferences.of(before, catalog).keySet());
+        }
+        needed.values().forEach(this::lockShared);
+    }
+
+    /// Stored SQL has the names of what it refers to, and columns have the rules of their types.
+    private static boolean mattersToDependents(CatalogObject before, CatalogObject after) {
+        return switch (before) {
+            case Namespace old -> !old.name().equals(((Namespace) after).name());
+            case Routine old ->
+                    !old.name().equals(((Routine) after).name())
+                            || old.namespace() != ((Routine) after).namespace();
+            case UserType _, Extension _ -> true;
+            default -> false;
+        };
+    }
+
+    private void lockShared(CatalogObject needed) {
+        if (needed instanceof Relation relation) {
+            transaction.lockTable(
+                    relation.oid(), relation.key().bytes(), TableLock.ACCESS_SHARE, Wait.BLOCK);
+        }
+        editor.lock(needed, Strength.KEY_SHARE);
+    }
+
+    void beforeDrop(CatalogObject object) {
+        switch (object) {
+            case Relation relation -> lock(relation, TableLock.ACCESS_EXCLUSIVE);
+            case Namespace _, Routine _, UserType _, Extension _, Role _ -> lockExclusively(object);
+            default -> {}
+        }
+    }
+}

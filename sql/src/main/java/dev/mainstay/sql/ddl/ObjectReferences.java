@@ -1,0 +1,149 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.Membership;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Snapshot;
+import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.catalog.system.Dependencies;
+import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The stored objects that one catalog object needs: its schema and owner, the types, functions and
+/// tables that it names, and their schemas, since stored SQL names those too.
+final class ObjectReferences {
+    private final Snapshot catalog;
+    private final Map<Key, CatalogObject> found = new LinkedHashMap<>();
+
+    private ObjectReferences(Snapshot catalog) {
+        this.catalog = catalog;
+    }
+
+    /// By their keys. Objects that `catalog` lacks are left out.
+    static Map<Key, CatalogObject> of(CatalogObject object, Snapshot catalog) {
+        var references = new ObjectReferences(catalog);
+        for (var edge : Dependencies.of(object, catalog)) {
+            references.add(edge.on().catalog(), edge.on().object());
+        }
+        references.addOthers(object);
+        references.found.remove(object.key());
+        return references.found;
+    }
+
+    /// What `pg_depend` does not list.
+    private void addOthers(CatalogObject object) {
+        switch (object) {
+            case Relation relation -> role(relation.owner());
+            case UserType type -> role(type.owner());
+            case Routine routine -> role(routine.owner());
+            case Extension extension -> role(extension.owner());
+            case Namespace namespace -> role(namespace.owner());
+            case Comment comment -> add(comment.catalog(), comment.object());
+            case Grants grants -> {
+                add(grants.catalog(), grants.object());
+                roles(grants.list());
+            }
+            case DefaultGrants grants -> {
+                role(grants.role());
+                add(BuiltIn.CLASS_NAMESPACE, grants.namespace());
+                roles(grants.list());
+            }
+            case Membership membership -> {
+                role(membership.role());
+                role(membership.member());
+            }
+            case RoleSettings settings -> role(settings.role());
+            // Statistics of a table that is gone are never read.
+            case Role _, TableStatistics _ -> {}
+        }
+    }
+
+    private void roles(List<Grants.Grant> grants) {
+        for (var grant : grants) {
+            role(grant.grantee());
+            role(grant.grantor());
+        }
+    }
+
+    private void role(int oid) {
+        add(BuiltIn.CLASS_ROLE, oid);
+    }
+
+    private void add(int kind, int oid) {
+        var object = container(kind, oid);
+        if (object != null && found.put(object.key(), object) == null) {
+            switch (object) {
+                case Relation relation -> add(BuiltIn.CLASS_NAMESPACE, relation.namespace());
+                case UserType type -> add(BuiltIn.CLASS_NAMESPACE, type.namespace());
+                case Routine routine -> add(BuiltIn.CLASS_NAMESPACE, routine.namespace());
+                case Extension extension -> add(BuiltIn.CLASS_NAMESPACE, extension.namespace());
+                default -> {}
+            }
+        }
+    }
+
+    /// The stored object that is, or has as a part, what an oid names. Null for what is built in
+    /// and cannot be dropped.
+    private @Nullable CatalogObject container(int kind, int oid) {
+        if (kind == BuiltIn.CLASS_NAMESPACE) {
+            return catalog.namespace(oid);
+        }
+        if (kind == BuiltIn.CLASS_PROCEDURE && Extensions.of(oid) != null) {
+            return catalog.objects().stream()
+                    .filter(o ->
+                            o instanceof Extension e && Extensions.functions(e.oid()).contains(oid))
+                    .findFirst()
+                    .orElse(null);
+        }
+        if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
+            return null;
+        }
+        return switch (kind) {
+            case BuiltIn.CLASS_RELATION ->
+                    catalog.relation(oid) == null
+                            ? catalog.tableOfIndex(oid)
+                            : catalog.relation(oid);
+            case BuiltIn.CLASS_TYPE -> ofType(oid);
+            case BuiltIn.CLASS_PROCEDURE -> catalog.routine(oid);
+            case BuiltIn.CLASS_ROLE -> catalog.role(oid);
+            case BuiltIn.CLASS_CONSTRAINT, BuiltIn.CLASS_TRIGGER -> tableOfRule(oid);
+            default -> null;
+        };
+    }
+
+    private @Nullable CatalogObject ofType(int oid) {
+        var type = catalog.type(oid);
+        if (type == null) {
+            return null;
+        }
+        if (type.isArray() && type.kind() != 'd') {
+            return ofType(type.element());
+        }
+        return type.relation() == 0 ? catalog.userType(oid) : catalog.relation(type.relation());
+    }
+
+    private @Nullable Relation tableOfRule(int oid) {
+        for (var relation : catalog.relations()) {
+            if (relation.constraints().stream().anyMatch(constraint -> constraint.oid() == oid)
+                    || relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)) {
+                return relation;
+            }
+        }
+        return null;
+    }
+}

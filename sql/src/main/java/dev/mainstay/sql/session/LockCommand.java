@@ -1,0 +1,108 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.ast.SessionStmt.LockStmt;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.catalog.AccessControl;
+import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import java.util.HashSet;
+import java.util.Set;
+
+/// LOCK TABLE. It takes no snapshot, so the first query after it sees what the earlier holders of
+/// the lock have committed, at every isolation level.
+final class LockCommand {
+    private final Context context;
+
+    LockCommand(Context context) {
+        this.context = context;
+    }
+
+    Running run(LockStmt statement) {
+        if (!context.block.isOpen() && !context.isOneOfMany && !context.isInside()) {
+            throw TransactionCommands.notInBlock("LOCK TABLE");
+        }
+        if (statement.mode() > TableLock.ROW_EXCLUSIVE) {
+            context.block.checkNotStandby("LOCK TABLE");
+        }
+        context.beginStatement(true);
+        for (var name : statement.relations()) {
+            lockBehind(lockNamed(name, statement), statement, new HashSet<>());
+        }
+        return Running.done("LOCK TABLE");
+    }
+
+    /// During the wait the name may have gone, or gone to another table.
+    private Relation lockNamed(RangeVar name, LockStmt statement) {
+        var relation = context.engine().relation(name, context.work());
+        while (true) {
+            if (!isLockable(relation)) {
+                throw new SqlException(
+                                SqlState.WRONG_OBJECT_TYPE,
+                                "cannot lock relation \"" + relation.name() + "\"")
+                        .withDetail(
+                                "This operation is not supported for %s."
+                                        .formatted(kinds(relation)));
+            }
+            lock(relation, context.state.currentRole(), statement);
+            var now = context.engine().relation(name, context.work());
+            if (now.oid() == relation.oid()) {
+                return now;
+            }
+            relation = now;
+        }
+    }
+
+    private static boolean isLockable(Relation relation) {
+        return relation.kind() == 'r' || relation.kind() == 'v';
+    }
+
+    private static String kinds(Relation relation) {
+        return switch (relation.kind()) {
+            case 'm' -> "materialized views";
+            case 'S' -> "sequences";
+            default -> "composite types";
+        };
+    }
+
+    /// The lock of a view covers the relations that it reads, with the rights of its owner.
+    private void lockBehind(Relation view, LockStmt statement, Set<Integer> seen) {
+        if (view.kind() != 'v' || !seen.add(view.oid())) {
+            return;
+        }
+        int role = view.isOn("security_invoker") ? context.state.currentRole() : view.owner();
+        for (var reference : view.references()) {
+            var relation =
+                    reference.dependent() == 0 && reference.catalog() == BuiltIn.CLASS_RELATION
+                            ? context.view().relation(reference.object())
+                            : null;
+            if (relation != null && isLockable(relation)) {
+                lock(relation, role, statement);
+                lockBehind(relation, statement, seen);
+            }
+        }
+    }
+
+    private void lock(Relation relation, int role, LockStmt statement) {
+        int mode = statement.mode();
+        var privileges =
+                mode == TableLock.ACCESS_SHARE
+                        ? "r"
+                        : mode == TableLock.ROW_EXCLUSIVE ? "awdD" : "wdD";
+        AccessControl.checkAny(context.view(), role, relation, privileges);
+        if (context.block.isStandby()) {
+            // A standby's locks keep nobody out.
+            return;
+        }
+        var wait = statement.nowait() ? Wait.NEVER : Wait.BLOCK;
+        if (!context.transaction().lockTable(relation.oid(), relation.key().bytes(), mode, wait)) {
+            throw new SqlException(
+                    SqlState.LOCK_NOT_AVAILABLE,
+                    "could not obtain lock on relation \"" + relation.name() + "\"");
+        }
+        context.beginStatement(false);
+    }
+}

@@ -1,0 +1,44 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.setting.LogPosition;
+import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.txn.Recency;
+import java.util.Locale;
+
+/// How new a session's snapshots must be, by `ha.read_mode` and its related settings.
+final class ReadMode {
+    private final Settings settings;
+    private Recency recency = Recency.STRICT;
+
+    /// The changes of settings that `recency` knows, and the role for which it was made.
+    private int changes = -1;
+
+    private boolean wasLocal;
+
+    ReadMode(Settings settings) {
+        this.settings = settings;
+    }
+
+    /// @param isLocal whether the transaction began as a standby's
+    Recency recency(boolean isLocal) {
+        if (changes != settings.changes() || wasLocal != isLocal) {
+            changes = settings.changes();
+            wasLocal = isLocal;
+            recency =
+                    new Recency(
+                            mode(settings.get("ha.read_mode")),
+                            settings.number("ha.max_staleness"),
+                            Recency.WhenStale.valueOf(
+                                    settings.get("ha.stale_action").toUpperCase(Locale.ROOT)),
+                            LogPosition.parse(settings.get("ha.min_lsn")));
+        }
+        return recency;
+    }
+
+    private Recency.Mode mode(String name) {
+        if (name.equals("auto")) {
+            return wasLocal ? Recency.Mode.LOCAL : Recency.Mode.STRICT;
+        }
+        return Recency.Mode.valueOf(name.toUpperCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,65 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.statemachine.command.Command.Expect;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.Records;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Keeps the writers of older builds out of a locked table, until [Feature#FENCED_LOCKS] is in use.
+/// Any thread.
+///
+/// A writer on an older node commits although it has lost its locks, as long as the table's
+/// descriptor has the revision that it knows. So before a lock that keeps writers out counts, the
+/// leader gives the descriptor a new revision. Once for each table is enough, until locks are lost
+/// again.
+final class DescriptorRenewals {
+    private final Replica replica;
+
+    /// Guarded by `this`. Replaced when locks are lost.
+    private Set<Key> renewed = new HashSet<>();
+
+    DescriptorRenewals(Replica replica) {
+        this.replica = replica;
+    }
+
+    /// Some owner has lost its locks.
+    synchronized void forget() {
+        renewed = new HashSet<>();
+    }
+
+    void renew(Key descriptor) {
+        Set<Key> known;
+        synchronized (this) {
+            known = renewed;
+            if (known.contains(descriptor)) {
+                return;
+            }
+        }
+        boolean isDone = false;
+        while (!isDone) {
+            isDone = rewrite(descriptor);
+        }
+        synchronized (this) {
+            known.add(descriptor);
+        }
+    }
+
+    /// Writes the value that is there; false if somebody else wrote meanwhile.
+    private boolean rewrite(Key key) {
+        var record = replica.record(key.bytes());
+        if (record == null) {
+            return true;
+        }
+        var value = Arrays.copyOfRange(record, Records.SQL_HEADER, record.length);
+        var effects =
+                new Replica.Effects(
+                        replica.newId(),
+                        List.of(new Write.Put(key, value)),
+                        List.of(new Expect.AtRevision(key, Records.modRevision(record))));
+        return replica.commit(effects) == Replica.Answer.COMMITTED;
+    }
+}

@@ -1,0 +1,229 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.txn.Transaction.Strength;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// One session as the lock table knows it: its process id and its advisory locks. Every commit of
+/// the session depends on these locks too. The session's thread, but where a method says otherwise.
+public final class SessionLocks {
+    /// How long an unlock waits for a commit of the session that the log has not decided yet.
+    private static final long PATIENCE_SECONDS = 2;
+
+    private final int processId;
+
+    /// In the leader's lock table, and in this node's (`ha.advisory_lock_scope = node`).
+    final OwnLocks inCluster;
+
+    private final OwnLocks onNode;
+
+    /// Held while the locks change, since a late unlock runs on another thread.
+    private final ReentrantLock use = new ReentrantLock();
+
+    /// Guarded by `use`. The modes to keep of locks that wait for `commits` to be given back.
+    private final Map<Key, Integer> unlocking = new HashMap<>();
+
+    /// Done when the log has decided all commits for which the session did not wait.
+    private CompletableFuture<?> commits = CompletableFuture.completedFuture(true);
+
+    /// The name of an advisory lock: one 64-bit number, or a pair of 32-bit numbers.
+    public record Name(long number, boolean isPair) {
+        private Key key() {
+            var key = ByteBuffer.allocate(10).put(LockRequest.ADVISORY);
+            return Key.wrap(key.put((byte) (isPair ? 2 : 1)).putLong(number).array());
+        }
+
+        public static Name of(ShownLock advisory) {
+            var key = ByteBuffer.wrap(advisory.request().key().bytes());
+            return new Name(key.getLong(2), key.get(1) == 2);
+        }
+    }
+
+    /// The modes of one lock that the session still wants.
+    public record Kept(boolean isShared, boolean isExclusive) {
+        private int modes() {
+            return (isShared ? 1 << mode(true) : 0) | (isExclusive ? 1 << mode(false) : 0);
+        }
+    }
+
+    SessionLocks(LockOwners owners, int processId) {
+        this.processId = processId;
+        inCluster = new OwnLocks(owners, processId, false);
+        onNode = new OwnLocks(owners, processId, true);
+    }
+
+    int processId() {
+        return processId;
+    }
+
+    /// The mode that every build asks another node for, so that they meet in a mixed cluster.
+    private static int mode(boolean isShared) {
+        return (isShared ? Strength.SHARE : Strength.UPDATE).mode();
+    }
+
+    public static boolean isShared(ShownLock advisory) {
+        return advisory.request().mode() == mode(true);
+    }
+
+    /// False only with [Wait#NEVER]. A lock that the session holds already keeps its scope.
+    ///
+    /// @param isOnNode whether a new lock only meets those of this node
+    /// @param check throws if the statement is cancelled
+    public boolean take(
+            Name name, boolean isShared, boolean isOnNode, Wait wait, long millis, Runnable check) {
+        var request = new LockRequest(name.key(), mode(isShared));
+        use.lock();
+        try {
+            boolean isHere = onNode.modes(request.key()) != 0;
+            var owner =
+                    isHere || (isOnNode && inCluster.modes(request.key()) == 0)
+                            ? onNode
+                            : inCluster;
+            owner.setTimeout(LockTable.nanos(millis));
+            owner.beginStatement();
+            check.run();
+            if (owner.holds(request)) {
+                // The answer says that the session holds the lock now.
+                owner.checkAtEnd();
+            } else if (!take(owner, request, wait)) {
+                return false;
+            }
+            unlocking.computeIfPresent(request.key(), (_, kept) -> kept | request.bit());
+            return true;
+        } finally {
+            use.unlock();
+        }
+    }
+
+    private static boolean take(OwnLocks owner, LockRequest request, Wait wait) {
+        try {
+            return owner.take(request, wait);
+        } catch (RuntimeException e) {
+            // The leader may have granted it before this node failed.
+            owner.reduce(Map.of(request.key(), owner.modes(request.key())));
+            throw e;
+        }
+    }
+
+    /// Gives back the other modes of these locks, but not before the session's commits are decided:
+    /// the next holder must see them.
+    public void keep(Map<Name, Kept> locks) {
+        if (locks.isEmpty()) {
+            return;
+        }
+        boolean isDecided = awaitCommits();
+        use.lock();
+        try {
+            locks.forEach((name, kept) -> unlocking.put(name.key(), kept.modes()));
+        } finally {
+            use.unlock();
+        }
+        if (isDecided) {
+            unlock();
+        } else {
+            var _ = commits.thenRunAsync(this::unlock, Thread::startVirtualThread);
+        }
+    }
+
+    private void unlock() {
+        use.lock();
+        try {
+            var kept = Map.copyOf(unlocking);
+            unlocking.clear();
+            reduce(onNode, kept);
+            reduce(inCluster, kept);
+        } finally {
+            use.unlock();
+        }
+    }
+
+    private static void reduce(OwnLocks owner, Map<Key, Integer> kept) {
+        var own = new HashMap<>(kept);
+        own.keySet().removeIf(key -> (owner.modes(key) & ~kept.getOrDefault(key, 0)) == 0);
+        if (!owner.hasLost() && owner.size() == own.size() && allZero(own)) {
+            owner.release();
+        } else {
+            owner.reduce(own);
+        }
+    }
+
+    private static boolean allZero(Map<Key, Integer> kept) {
+        return kept.values().stream().allMatch(modes -> modes == 0);
+    }
+
+    private boolean awaitCommits() {
+        try {
+            commits.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException _) {
+            return false;
+        }
+    }
+
+    /// The session goes on before the log has decided a commit. Complete the answer once it has.
+    CompletableFuture<Boolean> beginCommit() {
+        var decided = new CompletableFuture<Boolean>();
+        commits = commits.isDone() ? decided : CompletableFuture.allOf(commits, decided);
+        return decided;
+    }
+
+    /// Throws 40001 if advisory locks were forfeited. Waits for a leader if they are in doubt.
+    public void checkKept() {
+        inCluster.checkAtEnd();
+    }
+
+    /// Whether another session may have had one of the advisory locks. Any thread.
+    public boolean hasLost() {
+        return inCluster.hasLost();
+    }
+
+    /// The session has given up all its advisory locks, so an earlier loss no longer matters.
+    public void forgetLoss() {
+        if (inCluster.hasLost()) {
+            inCluster.release();
+        }
+    }
+
+    /// Ends the wait for an advisory lock. Any thread.
+    public void cancel() {
+        inCluster.cancel();
+        onNode.cancel();
+    }
+
+    /// The advisory lock that the session waits for. Any thread.
+    public @Nullable ShownLock awaited() {
+        var awaited = inCluster.awaited();
+        return awaited != null ? awaited : onNode.awaited();
+    }
+
+    /// The session ends.
+    public void close() {
+        Runnable release =
+                () -> {
+                    use.lock();
+                    try {
+                        inCluster.release();
+                        onNode.release();
+                    } finally {
+                        use.unlock();
+                    }
+                };
+        if (commits.isDone()) {
+            release.run();
+        } else {
+            var _ = commits.thenRunAsync(release, Thread::startVirtualThread);
+        }
+    }
+}
