@@ -57,6 +57,10 @@ final class Connections extends ServerTransportFilter {
         }
     }
 
+    int count() {
+        return open.size();
+    }
+
     /// Ends all, below gRPC, so that the calls on them end as unavailable and their clients go on
     /// at another node. gRPC itself would cancel each call, and a cancelled call is one that its
     /// own client no longer wanted: etcd's clients do not repeat it.

@@ -171,7 +171,7 @@ final class GrpcPort {
     void drain(long deadline) throws InterruptedException {
         if (server != null) {
             server.shutdown();
-            calls.awaitEnd(deadline);
+            calls.awaitEnd(connections::count, deadline);
         }
     }
 

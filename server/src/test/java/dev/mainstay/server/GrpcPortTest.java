@@ -2,10 +2,12 @@ package dev.mainstay.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.consensus.Await;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.watch.TestGateway;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.Status.Code;
@@ -20,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,52 @@ class GrpcPortTest {
             channel.shutdownNow();
             gateway.close();
             threads.close();
+        }
+    }
+
+    @Test
+    void aCall_isAnswered_ifItsClientHadNotHeardYetThatTheNodeStops() throws Exception {
+        var threads = new NodeThreads();
+        var clientThreads = new NodeThreads();
+        var port = new GrpcPort(threads, 7, new Metrics().calls());
+        var gateway = new TestGateway(new ChangeFeed(1));
+        port.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(new HealthStatusManager().getHealthService().bindService()),
+                List.of(),
+                1 << 20,
+                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+        var channel =
+                new GrpcPort(clientThreads, 7, new Metrics().calls())
+                        .connect("127.0.0.1:" + port.number());
+        try {
+            Await.until("connected", () -> channel.getState(true) == ConnectivityState.READY);
+            var stall = new Semaphore(0);
+            clientThreads.eventLoop().execute(stall::acquireUninterruptibly);
+            var answer =
+                    HealthGrpc.newFutureStub(channel)
+                            .check(HealthCheckRequest.getDefaultInstance());
+            var stop =
+                    new FutureTask<>(() -> {
+                        port.drain(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+                        port.close();
+                        return true;
+                    });
+            var stopping = Thread.ofPlatform().start(stop);
+            Await.until(
+                    "it waits",
+                    () -> stop.isDone() || stopping.getState() == Thread.State.TIMED_WAITING);
+
+            stall.release();
+
+            assertThat(answer.get(60, TimeUnit.SECONDS).getStatus())
+                    .isEqualTo(ServingStatus.SERVING);
+            assertThat(stop.get(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            channel.shutdownNow();
+            gateway.close();
+            threads.close();
+            clientThreads.close();
         }
     }
 
