@@ -45,7 +45,7 @@ class FormatsTest {
 
     @BeforeAll
     static void open() throws Exception {
-        data = new OldData(1, directory);
+        data = new OldData("1", directory);
         channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", data.grpcPort()).usePlaintext().build();
     }

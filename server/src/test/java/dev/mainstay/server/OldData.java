@@ -9,11 +9,14 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.ZipInputStream;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /// A data directory of an earlier build, under today's node.
 final class OldData implements AutoCloseable {
@@ -22,7 +25,7 @@ final class OldData implements AutoCloseable {
     private Node node;
 
     /// @param format whose data it is; see `/formats`
-    OldData(int format, Path directory) throws Exception {
+    OldData(String format, Path directory) throws Exception {
         unpack("/formats/" + format + ".zip", directory);
         var settings =
                 Map.of(
@@ -79,12 +82,26 @@ final class OldData implements AutoCloseable {
     }
 
     Connection connect() throws SQLException {
-        var source = new PGSimpleDataSource();
-        source.setServerNames(new String[] {"127.0.0.1"});
-        source.setPortNumbers(new int[] {config.listen().sqlPort()});
-        source.setUser("postgres");
-        source.setDatabaseName("postgres");
-        return source.getConnection();
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres"
+                        .formatted(config.listen().sqlPort()));
+    }
+
+    /// A line for each row, with `|` between the values.
+    static List<String> ask(Connection connection, String sql) throws SQLException {
+        var lines = new ArrayList<String>();
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                var line = new StringJoiner("|");
+                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                    var value = rows.getString(i);
+                    line.add(value == null ? "" : value);
+                }
+                lines.add(line.toString());
+            }
+        }
+        return lines;
     }
 
     void restart() throws Exception {

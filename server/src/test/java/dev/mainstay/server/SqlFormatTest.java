@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,7 +24,7 @@ class SqlFormatTest {
 
     @BeforeAll
     static void open() throws Exception {
-        data = new OldData(2, directory);
+        data = new OldData("2", directory);
         connection = data.connect();
     }
 
@@ -37,19 +35,7 @@ class SqlFormatTest {
     }
 
     private static List<String> ask(String sql) throws SQLException {
-        var lines = new ArrayList<String>();
-        try (var statement = connection.createStatement();
-                var rows = statement.executeQuery(sql)) {
-            while (rows.next()) {
-                var line = new StringJoiner("|");
-                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-                    var value = rows.getString(i);
-                    line.add(value == null ? "" : value);
-                }
-                lines.add(line.toString());
-            }
-        }
-        return lines;
+        return OldData.ask(connection, sql);
     }
 
     @Test
