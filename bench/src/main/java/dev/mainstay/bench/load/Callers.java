@@ -17,7 +17,19 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Callers {
 
     private static final Map<String, String> OPTIONS =
-            Map.of("endpoints", "", "client", "jetcd", "callers", "8", "user", "", "pause", "5");
+            Map.of(
+                    "endpoints",
+                    "",
+                    "client",
+                    "jetcd",
+                    "callers",
+                    "8",
+                    "user",
+                    "",
+                    "pause",
+                    "5",
+                    "upgrade",
+                    "no");
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Options options;
@@ -30,6 +42,13 @@ public final class Callers {
 
     private volatile boolean isOver;
 
+    /// Released builds may hang up on a call that was sent just before they told the client to go
+    /// elsewhere. Such calls are counted apart until a line on standard input says that the upgrade
+    /// is over. Volatile: set by the main thread.
+    private volatile boolean hasOldNodes;
+
+    private final AtomicLong cutOff = new AtomicLong();
+
     /// One put or get.
     private interface Call {
         void run(String key, boolean isPut) throws Exception;
@@ -37,6 +56,7 @@ public final class Callers {
 
     private Callers(Options options) {
         this.options = options;
+        hasOldNodes = options.text("upgrade").equals("yes");
         this.endpoints = List.of(options.text("endpoints").split(",", -1));
     }
 
@@ -74,10 +94,11 @@ public final class Callers {
             }
         }
         System.out.printf(
-                "%s: %,d calls, %,d failed, the longest took %d ms%n",
+                "%s: %,d calls, %,d failed, %,d cut off by old nodes, the longest took %d ms%n",
                 options.text("client"),
                 calls.get(),
                 failed.get(),
+                cutOff.get(),
                 TimeUnit.NANOSECONDS.toMillis(longest.get()));
         return failed.get() == 0 && calls.get() > 0;
     }
@@ -89,7 +110,7 @@ public final class Callers {
             threads.add(Thread.ofPlatform().name(key).start(() -> callOn(call, key)));
         }
         while (System.in.read() >= 0) {
-            // Whoever started this says when it is over by closing it.
+            hasOldNodes = false;
         }
         isOver = true;
         for (var thread : threads) {
@@ -104,7 +125,9 @@ public final class Callers {
                 call.run(key, i % 2 == 0);
                 Thread.sleep(options.number("pause"));
             } catch (Exception e) {
-                if (failed.incrementAndGet() <= 10) {
+                if (hasOldNodes && e.toString().contains("Connection closed after GOAWAY")) {
+                    cutOff.incrementAndGet();
+                } else if (failed.incrementAndGet() <= 10) {
                     System.out.printf(
                             "%tT.%<tL a call failed: %s%n", System.currentTimeMillis(), e);
                 }
