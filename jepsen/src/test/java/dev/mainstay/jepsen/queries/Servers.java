@@ -32,7 +32,11 @@ final class Servers implements AutoCloseable {
                     "synchronous_commit", "off",
                     "statement_timeout", "20s");
 
-    private final SqlClient postgres;
+    /// A timeout, a missing feature, an internal error, and a collation that PostgreSQL 15 loses
+/// track of in generated columns.
+private static final List<String> OWN_LIMITS_OF_POSTGRES = List.of("57014", "0A000", "XX000", "42P22");
+
+private final SqlClient postgres;
     private final SqlClient mainstay;
     private boolean isInTransaction;
 
@@ -64,9 +68,8 @@ final class Servers implements AutoCloseable {
         var actual = run(mainstay, statement);
         var verdict = judge(statement, expected, actual);
         if (needsSavepoint) {
-            both(
-                    verdict == Verdict.SAME_RESULT
-                            ? "release step"
+            boolean isKept = verdict == Verdict.SAME_RESULT && statement.kind() != Kind.UNDONE_WRITE;
+both(isKept ? "release step"
                             : "rollback to step; release step");
         }
         return new Outcome(verdict, expected, actual);
@@ -87,7 +90,7 @@ final class Servers implements AutoCloseable {
             return Verdict.BOTH_FAILED;
         }
 
-        if (ours.equals("57014") || List.of("57014", "0A000", "XX000").contains(theirs)) {
+        if (ours.equals("57014") || OWN_LIMITS_OF_POSTGRES.contains(theirs)) {
             return Verdict.OPEN;
         }
         if (statement.kind() != Kind.CALL && !theirs.isEmpty() && !ours.isEmpty()) {
@@ -104,7 +107,7 @@ final class Servers implements AutoCloseable {
                     case QUERY, ORDERED_QUERY -> theirs.startsWith("22");
                     // Whether new keys collide with old keys depends on the order in which rows
                     // change.
-                    case WRITE ->
+                    case WRITE, UNDONE_WRITE ->
                             theirs.startsWith("22")
                                     || (!statement.text().contains("insert into")
                                             && (theirs + ours).equals("23505"));

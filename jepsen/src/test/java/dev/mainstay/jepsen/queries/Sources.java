@@ -24,9 +24,12 @@ final class Sources {
     Source from(List<Column> outer, int depth) {
         var left = item(outer, depth);
         for (int joins = 0; joins < 3 && dice.percent(depth > 0 ? 42 : 15); joins++) {
-            left = join(left, outer, depth);
-        }
-        return left;
+            left = join(left, outer, depth); }
+if (depth > 0 && dice.percent(8)) {
+var right = item(outer, depth);
+return left.join(left.sql() + dice.oneOf(", ", " cross join ") + right.sql(), right);
+}
+return left;
     }
 
     Source table(Table table, String alias) {
@@ -165,14 +168,15 @@ final class Sources {
                         ? equality(left.columns(), right.columns())
                         : "true";
         if (on.equals("true") || dice.percent(35)) {
-            on += Marks.optional(" and " + condition(both, outer, depth - 1));
+            on += Marks.optional(" and " + condition(both, outer, dice.percent(30) ? depth : 0));
         }
         return left.join(left.sql() + kind + right.sql() + " on " + on, right);
     }
 
     private String equality(List<Column> left, List<Column> right) {
         var column = dice.pick(right);
-        return column.sql() + " = " + new Expressions(dice, left).comparableWith(column.type(), 1);
+        var operand = dice.percent(85) ? column.sql() : "coalesce(%s, %s)".formatted(column.sql(), new Expressions(dice, right).of(column.type(), 0));
+return operand + " = " + new Expressions(dice, left).comparableWith(column.type(), 1);
     }
 
     /// Generates a WHERE clause, or nothing.
@@ -217,7 +221,7 @@ final class Sources {
                             + indexCondition(dice.pick(source.indexes()), expressions)
                             + ")";
         }
-        return expressions.predicate(dice.below(3));
+        return dice.percent(20) ? equality(source.columns(), source.columns()) : expressions.predicate(dice.below(3));
     }
 
     /// Restricts the leading keys of an index, and mostly repeats the predicate of a partial index.

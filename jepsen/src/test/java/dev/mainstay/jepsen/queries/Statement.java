@@ -20,15 +20,16 @@ record Statement(String text, Kind kind, boolean isBound) {
         /// A query whose ORDER BY decides the place of every row.
         ORDERED_QUERY,
         /// A write inside a transaction. It is rolled back on both servers if it fails on either.
-        WRITE
-    }
+        WRITE,
+/// A write that is always rolled back to its savepoint.
+UNDONE_WRITE }
 
     static Statement command(String text) {
         return new Statement(text, Kind.COMMAND, false);
     }
 
     boolean isReadOnly() {
-        return kind != Kind.COMMAND && kind != Kind.WRITE;
+        return kind != Kind.COMMAND && kind != Kind.WRITE && kind != Kind.UNDONE_WRITE;
     }
 
     Statement withText(String other) {
@@ -37,6 +38,10 @@ record Statement(String text, Kind kind, boolean isBound) {
 
     /// Returns the statement as psql can run it.
     String script() {
+return kind == Kind.UNDONE_WRITE ? "savepoint step;\n" + execution() + "\nrollback to step;" : execution();
+}
+
+private String execution() {
         List<String> parameters = new ArrayList<>();
         var sql = isBound ? Marks.bound(text, parameters) : Marks.literal(text);
         if (parameters.isEmpty()) {

@@ -27,7 +27,10 @@ final class Tables {
         this.dice = dice;
         this.command = command;
         palette.add(dice.pick(COMMON));
-        palette.addAll(dice.some(SqlType.ALL, 3));
+        // With few types, more joins find partners and more conditions imply each other.
+if (dice.percent(80)) {
+palette.addAll(dice.some(SqlType.ALL, 3));
+}
     }
 
     List<Table> all() {
@@ -128,7 +131,14 @@ final class Tables {
                         String.join(", ", values), dice.between(1, 9), values.size(), type.sql());
     }
 
-    /// Changes a table or its statistics.
+    /// Empties a table and fills it again from a copy, as a load does.
+void reload(Table table) {
+var columns = names(table.columnsAndId());
+command.run("create temp table copied as select %s from %s; truncate %2$s; ".formatted(columns, table.name)
++ "insert into %s (%s) table copied; drop table copied".formatted(table.name, columns));
+}
+
+/// Changes a table or its statistics.
     void migrate(Table table) {
         var alter = "alter table " + table.name;
         var column = dice.pick(table.columns);

@@ -33,13 +33,6 @@ record Into(List<Target> targets, boolean isStrict) {
             List<RowColumn> columns,
             @Nullable Object @Nullable [] row) {
         var slot = target.slot();
-        if (columns.size() == 1
-                && row != null
-                && row[0] instanceof PgRecord whole
-                && (slot.isRecord() || whole.typeOid() == slot.type())) {
-            target.set(frame, whole, whole.typeOid());
-            return;
-        }
         var types = RowTypes.of(columns);
         var fields = row == null ? new @Nullable Object[columns.size()] : row.clone();
         var record = RowTypes.record(types, fields);
