@@ -75,7 +75,8 @@ final class Round {
     private void query() {
         var query =
                 new Selects(dice, tables.all(), List.of())
-                        .query(List.of(), List.of(), dice.percent(8) ? 3 : dice.below(3)); var statement =
+                        .query(List.of(), List.of(), dice.percent(8) ? 3 : dice.below(3));
+        var statement =
                 new Statement(
                         query.sql(),
                         query.isOrdered() ? Kind.ORDERED_QUERY : Kind.QUERY,
@@ -152,25 +153,29 @@ final class Round {
         compareRows(table);
     }
 
-private void transaction() {
-boolean commits = dice.percent(75);
-command("begin");
-for (int left = dice.between(1, 6); left > 0; left--) {
-var table = dice.pick(tables.all());
-// The generator cannot take back what it knows of a migration.
-if (commits && dice.percent(15)) {
-tables.migrate(table);
-} else if (dice.percent(8)) {
-tables.reload(table);
-}
-var write = new Writes(dice, table, tables.all()).write();
-compare(new Statement(write, dice.percent(15) ? Kind.UNDONE_WRITE : Kind.WRITE, dice.percent(30)));
-compareRows(table);
-query();
-}
-command(commits ? "commit" : "rollback");
-tables.all().forEach(this::compareRows);
-}
+    private void transaction() {
+        boolean commits = dice.percent(75);
+        command("begin");
+        for (int left = dice.between(1, 6); left > 0; left--) {
+            var table = dice.pick(tables.all());
+            // The generator cannot take back what it knows of a migration.
+            if (commits && dice.percent(15)) {
+                tables.migrate(table);
+            } else if (dice.percent(8)) {
+                tables.reload(table);
+            }
+            var write = new Writes(dice, table, tables.all()).write();
+            compare(
+                    new Statement(
+                            write,
+                            dice.percent(15) ? Kind.UNDONE_WRITE : Kind.WRITE,
+                            dice.percent(30)));
+            compareRows(table);
+            query();
+        }
+        command(commits ? "commit" : "rollback");
+        tables.all().forEach(this::compareRows);
+    }
 
     private void compareRows(Table table) {
         compare(new Statement("select * from " + table.name, Kind.QUERY, false));

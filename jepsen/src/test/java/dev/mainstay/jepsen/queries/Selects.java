@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.queries;
 
-import java.util.stream.IntStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Generates the queries of one statement. Each has exactly one right answer: LIMIT follows an
 /// ORDER BY of all that is shown, and a value that stands for its equals is made canonical.
@@ -37,10 +37,13 @@ final class Selects {
                     : with(outer, types, depth - 1);
         }
         if (!outer.isEmpty() && dice.percent(6)) {
-var where = dice.percent(50) ? " where " + new Expressions(dice, outer).predicate(0) : "";
-return Query.select(outputs(outer, types), Marks.optional(where), false);
-}
-var source = sources.from(outer, depth); var from = " from " + source.sql() + sources.where(source, outer, depth); return switch (dice.below(12)) {
+            var where =
+                    dice.percent(50) ? " where " + new Expressions(dice, outer).predicate(0) : "";
+            return Query.select(outputs(outer, types), Marks.optional(where), false);
+        }
+        var source = sources.from(outer, depth);
+        var from = " from " + source.sql() + sources.where(source, outer, depth);
+        return switch (dice.below(12)) {
             case 0, 1, 2 -> grouped(source, from, types);
             case 3 -> windowed(source, from, types);
             case 4 -> distinct(source, from, types);
@@ -262,17 +265,29 @@ var source = sources.from(outer, depth); var from = " from " + source.sql() + so
                                             ? SqlType.INT2
                                             : type)
                             .toList();
-            sql += Marks.optional(" " + operator + " (" + query(outer, narrower, depth).sql() + ")"); }
-var plain = new Query(sql, left.types(), false);
-if (plain.columnsAs("a").stream().allMatch(column -> column.canonical().equals(column.sql())) && dice.percent(60)) {
-return dice.percent(60) ? plain : orderedByPosition(plain);
-}
-        return canonicalRows(plain, types); }
+            sql +=
+                    Marks.optional(
+                            " " + operator + " (" + query(outer, narrower, depth).sql() + ")");
+        }
+        var plain = new Query(sql, left.types(), false);
+        if (plain.columnsAs("a").stream()
+                        .allMatch(column -> column.canonical().equals(column.sql()))
+                && dice.percent(60)) {
+            return dice.percent(60) ? plain : orderedByPosition(plain);
+        }
+        return canonicalRows(plain, types);
+    }
 
-private Query orderedByPosition(Query query) {
-var positions = IntStream.range(0, query.types().size()).mapToObj(i -> new Column(String.valueOf(i + 1), query.types().get(i))).toList();
-return new Query(query.sql() + orderBy(positions) + " " + Grammar.pick(dice, "limit"), query.types(), true);
-}
+    private Query orderedByPosition(Query query) {
+        var positions =
+                IntStream.range(0, query.types().size())
+                        .mapToObj(i -> new Column(String.valueOf(i + 1), query.types().get(i)))
+                        .toList();
+        return new Query(
+                query.sql() + orderBy(positions) + " " + Grammar.pick(dice, "limit"),
+                query.types(),
+                true);
+    }
 
     private Query with(List<Column> outer, List<SqlType> types, int depth) {
         var name = dice.name("w");

@@ -33,10 +33,11 @@ final class Servers implements AutoCloseable {
                     "statement_timeout", "20s");
 
     /// A timeout, a missing feature, an internal error, and a collation that PostgreSQL 15 loses
-/// track of in generated columns.
-private static final List<String> OWN_LIMITS_OF_POSTGRES = List.of("57014", "0A000", "XX000", "42P22");
+    /// track of in generated columns.
+    private static final List<String> OWN_LIMITS_OF_POSTGRES =
+            List.of("57014", "0A000", "XX000", "42P22");
 
-private final SqlClient postgres;
+    private final SqlClient postgres;
     private final SqlClient mainstay;
     private boolean isInTransaction;
 
@@ -68,9 +69,9 @@ private final SqlClient postgres;
         var actual = run(mainstay, statement);
         var verdict = judge(statement, expected, actual);
         if (needsSavepoint) {
-            boolean isKept = verdict == Verdict.SAME_RESULT && statement.kind() != Kind.UNDONE_WRITE;
-both(isKept ? "release step"
-                            : "rollback to step; release step");
+            boolean isKept =
+                    verdict == Verdict.SAME_RESULT && statement.kind() != Kind.UNDONE_WRITE;
+            both(isKept ? "release step" : "rollback to step; release step");
         }
         return new Outcome(verdict, expected, actual);
     }

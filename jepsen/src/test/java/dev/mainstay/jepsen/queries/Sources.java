@@ -24,12 +24,13 @@ final class Sources {
     Source from(List<Column> outer, int depth) {
         var left = item(outer, depth);
         for (int joins = 0; joins < 3 && dice.percent(depth > 0 ? 42 : 15); joins++) {
-            left = join(left, outer, depth); }
-if (depth > 0 && dice.percent(8)) {
-var right = item(outer, depth);
-return left.join(left.sql() + dice.oneOf(", ", " cross join ") + right.sql(), right);
-}
-return left;
+            left = join(left, outer, depth);
+        }
+        if (depth > 0 && dice.percent(8)) {
+            var right = item(outer, depth);
+            return left.join(left.sql() + dice.oneOf(", ", " cross join ") + right.sql(), right);
+        }
+        return left;
     }
 
     Source table(Table table, String alias) {
@@ -175,8 +176,14 @@ return left;
 
     private String equality(List<Column> left, List<Column> right) {
         var column = dice.pick(right);
-        var operand = dice.percent(85) ? column.sql() : "coalesce(%s, %s)".formatted(column.sql(), new Expressions(dice, right).of(column.type(), 0));
-return operand + " = " + new Expressions(dice, left).comparableWith(column.type(), 1);
+        var operand =
+                dice.percent(85)
+                        ? column.sql()
+                        : "coalesce(%s, %s)"
+                                .formatted(
+                                        column.sql(),
+                                        new Expressions(dice, right).of(column.type(), 0));
+        return operand + " = " + new Expressions(dice, left).comparableWith(column.type(), 1);
     }
 
     /// Generates a WHERE clause, or nothing.
@@ -221,7 +228,9 @@ return operand + " = " + new Expressions(dice, left).comparableWith(column.type(
                             + indexCondition(dice.pick(source.indexes()), expressions)
                             + ")";
         }
-        return dice.percent(20) ? equality(source.columns(), source.columns()) : expressions.predicate(dice.below(3));
+        return dice.percent(20)
+                ? equality(source.columns(), source.columns())
+                : expressions.predicate(dice.below(3));
     }
 
     /// Restricts the leading keys of an index, and mostly repeats the predicate of a partial index.

@@ -21,8 +21,9 @@ record Statement(String text, Kind kind, boolean isBound) {
         ORDERED_QUERY,
         /// A write inside a transaction. It is rolled back on both servers if it fails on either.
         WRITE,
-/// A write that is always rolled back to its savepoint.
-UNDONE_WRITE }
+        /// A write that is always rolled back to its savepoint.
+        UNDONE_WRITE
+    }
 
     static Statement command(String text) {
         return new Statement(text, Kind.COMMAND, false);
@@ -38,10 +39,12 @@ UNDONE_WRITE }
 
     /// Returns the statement as psql can run it.
     String script() {
-return kind == Kind.UNDONE_WRITE ? "savepoint step;\n" + execution() + "\nrollback to step;" : execution();
-}
+        return kind == Kind.UNDONE_WRITE
+                ? "savepoint step;\n" + execution() + "\nrollback to step;"
+                : execution();
+    }
 
-private String execution() {
+    private String execution() {
         List<String> parameters = new ArrayList<>();
         var sql = isBound ? Marks.bound(text, parameters) : Marks.literal(text);
         if (parameters.isEmpty()) {

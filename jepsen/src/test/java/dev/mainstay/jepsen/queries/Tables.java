@@ -28,9 +28,9 @@ final class Tables {
         this.command = command;
         palette.add(dice.pick(COMMON));
         // With few types, more joins find partners and more conditions imply each other.
-if (dice.percent(80)) {
-palette.addAll(dice.some(SqlType.ALL, 3));
-}
+        if (dice.percent(80)) {
+            palette.addAll(dice.some(SqlType.ALL, 3));
+        }
     }
 
     List<Table> all() {
@@ -132,13 +132,16 @@ palette.addAll(dice.some(SqlType.ALL, 3));
     }
 
     /// Empties a table and fills it again from a copy, as a load does.
-void reload(Table table) {
-var columns = names(table.columnsAndId());
-command.run("create temp table copied as select %s from %s; truncate %2$s; ".formatted(columns, table.name)
-+ "insert into %s (%s) table copied; drop table copied".formatted(table.name, columns));
-}
+    void reload(Table table) {
+        var columns = names(table.columnsAndId());
+        command.run(
+                "create temp table copied as select %s from %s; truncate %2$s; "
+                                .formatted(columns, table.name)
+                        + "insert into %s (%s) table copied; drop table copied"
+                                .formatted(table.name, columns));
+    }
 
-/// Changes a table or its statistics.
+    /// Changes a table or its statistics.
     void migrate(Table table) {
         var alter = "alter table " + table.name;
         var column = dice.pick(table.columns);

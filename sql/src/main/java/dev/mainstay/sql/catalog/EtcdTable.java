@@ -32,7 +32,7 @@ final class EtcdTable {
             // Nobody can set them: the store does.
             columns.add(column(number++, name, Oids.INT8, "NULL::bigint"));
         }
-        var part = new Part(1, null, Oids.TEXT, false, false, TEXT_OPERATORS, DEFAULT_COLLATION);
+        var part = new Part(1, null, Oids.TEXT, false, false, TEXT_OPERATORS, DEFAULT_COLLATION, 0);
         return new Relation(
                 BuiltIn.ETCD_KEYS,
                 BuiltIn.HA,

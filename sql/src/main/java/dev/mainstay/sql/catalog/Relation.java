@@ -210,6 +210,8 @@ public record Relation(
     }
 
     /// A column of an index: `column` is its number, or 0 for `expression`, SQL.
+    ///
+    /// @param keyVersion how the values are written in keys; it stays as long as the entries do
     public record Part(
             int column,
             @Nullable String expression,
@@ -217,7 +219,8 @@ public record Relation(
             boolean isDescending,
             boolean areNullsFirst,
             int operatorClass,
-            int collation) {}
+            int collation,
+            int keyVersion) {}
 
     /// A constraint: p primary key, u unique, c check, f foreign key.
     ///

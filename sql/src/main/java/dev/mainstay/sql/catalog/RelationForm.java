@@ -203,7 +203,9 @@ final class RelationForm {
                 .flag(part.isDescending())
                 .flag(part.areNullsFirst())
                 .number(part.operatorClass())
-                .number(part.collation());
+                .number(part.collation())
+                .since(Feature.MORE_KEY_TYPES)
+                .number(part.keyVersion());
     }
 
     private static Part part(FieldSource from) {
@@ -213,6 +215,7 @@ final class RelationForm {
                 from.number(),
                 from.flag(),
                 from.flag(),
+                from.number(),
                 from.number(),
                 from.number());
     }

@@ -247,7 +247,8 @@ final class ChangedType {
                                 part.isDescending(),
                                 part.areNullsFirst(),
                                 operatorClass(part, now.type()),
-                                now.collation()));
+                                now.collation(),
+                                part.keyVersion()));
             } else if (expression != null) {
                 var key = new StoredTexts(ddl).again(expression, relation, ExpressionPlace.INDEX);
                 CreateIndex.requireImmutable(key, "index expression");
@@ -260,7 +261,8 @@ final class ChangedType {
                                 part.isDescending(),
                                 part.areNullsFirst(),
                                 operatorClass(part, type),
-                                part.collation()));
+                                part.collation(),
+                                part.keyVersion()));
             } else {
                 parts.add(part);
             }

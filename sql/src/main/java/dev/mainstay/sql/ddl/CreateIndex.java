@@ -153,7 +153,15 @@ final class CreateIndex {
                         ? OperatorClasses.of(type, ddl.view())
                         : OperatorClasses.checked(
                                 OperatorClasses.named(element.opclass()), type, ddl.view());
-        return new Part(column, text, type, isDescending, areNullsFirst, operatorClass, collation);
+        return new Part(
+                column,
+                text,
+                type,
+                isDescending,
+                areNullsFirst,
+                operatorClass,
+                collation,
+                ddl.keyVersion());
     }
 
     private static int included(RelationDraft table, IndexElem element) {

@@ -15,6 +15,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.function.session.Cluster;
+import dev.mainstay.sql.txn.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -242,6 +243,11 @@ final class Ddl {
     /// What relations of this schema have as their session: that of the temporary one.
     long session(int namespace) {
         return namespace == context.catalog().temporaryNamespace() ? namespace : 0;
+    }
+
+    /// The version of the keys of a new index: the newest that every member can read.
+    int keyVersion() {
+        return context.database().allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
     }
 
     private static void checkDatabase(RangeVar name) {

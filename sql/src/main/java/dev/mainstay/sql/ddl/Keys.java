@@ -159,7 +159,8 @@ final class Keys {
                             false,
                             false,
                             OperatorClasses.of(column.type(), ddl.view()),
-                            column.collation()));
+                            column.collation(),
+                            ddl.keyVersion()));
         }
         var included = new ArrayList<Integer>();
         constraint.including().forEach(name -> included.add(column(table, name).number()));

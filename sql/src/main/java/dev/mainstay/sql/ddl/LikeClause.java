@@ -183,7 +183,8 @@ final class LikeClause {
                             part.isDescending(),
                             part.areNullsFirst(),
                             part.operatorClass(),
-                            part.collation()));
+                            part.collation(),
+                            part.keyVersion()));
         }
         var constraint = constraintOf(index);
         int oid = ddl.newOid();

@@ -219,7 +219,8 @@ final class Rewording {
                                 part.isDescending(),
                                 part.areNullsFirst(),
                                 part.operatorClass(),
-                                part.collation()));
+                                part.collation(),
+                                part.keyVersion()));
                 next++;
             }
         }

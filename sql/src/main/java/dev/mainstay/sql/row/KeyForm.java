@@ -27,34 +27,41 @@ public interface KeyForm {
 
     void write(KeySink sink, Object value);
 
-    /// Of the type or, for a domain, of what it is made of; 0A000 if it has no order.
-    static KeyForm of(PgType type) {
-        var form = find(type);
+    /// Returns the form of a type; 0A000 if it has no order.
+    ///
+    /// @param version of the index's keys. Version 0 drops the blanks before a final line break of
+    ///   a `char(n)`, and sorts arrays by the first lower bound before the second length.
+    static KeyForm of(PgType type, int version) {
+        var form = find(type, version);
         if (form == null) {
             throw SqlException.unsupported("an index on type " + type.name());
         }
         return form;
     }
 
-    private static @Nullable KeyForm find(PgType type) {
+    private static @Nullable KeyForm find(PgType type, int version) {
         if (type.isArray()) {
-            return KeyForm::array;
+            return (sink, value) -> array(sink, (PgArray) value, version);
         }
         if (type.kind() == 'e') {
             return (sink, value) -> sink.int4(ordered(((EnumValue) value).order()));
         }
         if (type.kind() == 'c' || type.oid() == Oids.RECORD) {
-            return KeyForm::record;
+            return (sink, value) -> record(sink, (PgRecord) value, version);
         }
         if (type.codec() instanceof RangeCodec range) {
-            return new RangeKeys(of(range.element()));
+            return new RangeKeys(of(range.element(), version));
         }
         if (type.codec() instanceof MultirangeCodec multirange) {
-            return of(multirange.range());
+            return of(multirange.range(), version);
         }
         if (type.kind() == 'd') {
             var base = Types.of(type.base());
-            return base == null ? null : find(base);
+            return base == null ? null : find(base, version);
+        }
+        if (type.oid() == Oids.BPCHAR) {
+            var padding = version == 0 ? " +$" : " +\\z";
+            return (sink, value) -> text(sink, ((String) value).replaceAll(padding, ""));
         }
         return scalar(type.oid());
     }
@@ -80,7 +87,7 @@ public interface KeyForm {
             case Oids.FLOAT8 -> (sink, value) -> sink.int8(ordered((Double) value));
             case Oids.NUMERIC -> (sink, value) -> NumericKeys.write(sink, (Numeric) value);
             case Oids.TEXT, Oids.VARCHAR, Oids.NAME, Oids.INTERNAL_CHAR -> KeyForm::text;
-            case Oids.BPCHAR -> (sink, value) -> text(sink, ((String) value).replaceAll(" +$", ""));
+
             case Oids.BYTEA -> (sink, value) -> sink.escaped(((Bytes) value).bytes());
             case Oids.UUID ->
                     (sink, value) -> {
@@ -143,22 +150,23 @@ public interface KeyForm {
 
     /// Elements, each behind a 1 (NULL: a 2), then a 0, then the bounds, by which equal elements
     /// are told apart.
-    private static void array(KeySink sink, Object value) {
-        var array = (PgArray) value;
-        var form = of(array.elementType());
+    private static void array(KeySink sink, PgArray array, int version) {
+        var form = of(array.elementType(), version);
         for (var element : array.elements()) {
             nullable(sink, form, element);
         }
         sink.int1(0).int4(array.dimensions());
+        for (int i = 0; version > 0 && i < array.dimensions(); i++) {
+            sink.int4(array.lengths()[i]);
+        }
         for (int i = 0; i < array.dimensions(); i++) {
             sink.int4(array.lengths()[i]).int4(array.lowerBounds()[i] ^ Integer.MIN_VALUE);
         }
     }
 
-    private static void record(KeySink sink, Object value) {
-        var row = (PgRecord) value;
+    private static void record(KeySink sink, PgRecord row, int version) {
         for (int i = 0; i < row.fields().length; i++) {
-            nullable(sink, of(row.types().get(i)), row.fields()[i]);
+            nullable(sink, of(row.types().get(i), version), row.fields()[i]);
         }
         sink.int1(0);
     }

@@ -33,7 +33,7 @@ public class IndexKeys {
             while (type.kind() == 'd') {
                 type = typeOf.apply(type.base());
             }
-            forms.add(KeyForm.of(type));
+            forms.add(KeyForm.of(type, part.keyVersion()));
         }
     }
 

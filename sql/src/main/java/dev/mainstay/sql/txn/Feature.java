@@ -9,7 +9,7 @@ public enum Feature {
 
     /// The value `route` of `ha.on_demote`, where it is stored for a role, database or function.
     ROUTE_ON_DEMOTE(3, "ha.on_demote = route"),
-    /// Index keys of jsonb, ranges, network addresses and bit strings.
+    /// Index keys of jsonb, ranges, network addresses and bit strings, and version 1 of keys.
     MORE_KEY_TYPES(3, "an index on this type"),
 
     /// Every commit names the term of its locks, and a new leader lets their owners reclaim them.

@@ -214,7 +214,7 @@ public final class SampleCatalog {
                 boolean descending = key.endsWith(" desc");
                 int number = number(descending ? key.substring(0, key.length() - 5) : key);
                 int type = columns.get(number - 1).type();
-                parts.add(new Part(number, null, type, descending, descending, 0, 0));
+                parts.add(new Part(number, null, type, descending, descending, 0, 0, 0));
             }
             int next = oid + 1000 + 1000 * indexes.size();
             indexes.add(

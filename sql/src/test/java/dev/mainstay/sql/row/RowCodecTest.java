@@ -122,9 +122,21 @@ class RowCodecTest {
         assertThat(key(Oids.BPCHAR, "a  ")).isEqualTo(key(Oids.BPCHAR, "a"));
     }
 
+    @Test
+    void keysOfVersion0_keepTheirBytes() {
+        assertThat(key(Oids.BPCHAR, "a \n", 0)).isEqualTo("610a0001");
+        assertThat(key(Oids.BPCHAR, "a \n", 1)).isEqualTo("61200a0001");
+        assertThat(key(Oids.INT4_ARRAY, "{1}", 0))
+                .isEqualTo("018000000100000000010000000180000001");
+    }
+
     private static String key(int type, String text) {
+        return key(type, text, 1);
+    }
+
+    private static String key(int type, String text, int version) {
         var sink = new KeySink();
-        KeyForm.of(Types.get(type)).write(sink, value(type, text));
+        KeyForm.of(Types.get(type), version).write(sink, value(type, text));
         return HexFormat.of().formatHex(sink.toByteArray());
     }
 }

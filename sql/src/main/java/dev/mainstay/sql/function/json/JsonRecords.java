@@ -114,7 +114,7 @@ final class JsonRecords {
             return base;
         }
         var source = Source.of(json);
-        
+
         if (source.kind() != Kind.OBJECT) {
             throw notAnObject("populate_composite", source);
         }
