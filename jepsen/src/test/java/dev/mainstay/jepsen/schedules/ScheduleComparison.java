@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Runs one schedule on both servers in lockstep, and judges the first difference.
@@ -20,6 +21,10 @@ import java.util.stream.Collectors;
 /// difference is a serialization failure, Mainstay runs the remaining steps alone, and what it has
 /// committed must have a serial order.
 final class ScheduleComparison {
+    private static final Pattern DDL = Pattern.compile("(create or replace|create|alter|drop) ");
+    private static final Pattern OBJECT_DDL =
+            Pattern.compile(DDL + "(schema|type|domain|function) ");
+
     private final SqlNodes postgres;
     private final SqlNodes mainstay;
     private final SqlSchedule schedule;
@@ -33,6 +38,7 @@ final class ScheduleComparison {
     private Set<Character> waiting = Set.of();
 
     private boolean hasWaited;
+    private boolean hasSentObjectDdl;
 
     /// A choice that the servers have had, and whose effect may show at any later step.
     private Optional<Accepted> earlierChoice = Optional.empty();
@@ -79,6 +85,7 @@ final class ScheduleComparison {
             remaining.remove(step);
             latestSteps.put(step.session(), step);
             history.started(step);
+            hasSentObjectDdl |= OBJECT_DDL.matcher(step.text()).lookingAt();
             transcript.append(step).append('\n');
         });
         return next;
@@ -173,6 +180,16 @@ final class ScheduleComparison {
                     && other.message().contains("was freed")
                     && history.overlapsCommit(session)) {
                 return Optional.of(Accepted.STRICTER_REUSE_OF_KEY);
+            }
+            var statement = latestStep(session).text();
+            if (one.isError("23505")
+                    && one.message().contains("constraint \"pg_")
+                    && (other.status().startsWith("ERROR 42")
+                            || statement.matches(".* (if not exists|or replace) .*"))) {
+                return Optional.of(Accepted.DUPLICATE_NAME);
+            }
+            if (other.isWaiting() && DDL.matcher(statement).lookingAt() && hasSentObjectDdl) {
+                return Optional.of(Accepted.STRICTER_OBJECT_LOCK);
             }
             // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.
             if (one.isError("40001") && one.message().contains("read/write dependencies")) {

@@ -89,10 +89,9 @@ final class ScheduleSessions implements AutoCloseable {
             var isAtRest = true;
             for (char name : running.keySet()) {
                 var needed = expected.contains(name) ? pace.expectedWait : pace.unexpectedWait;
-                var hasBlocker = !blockingPids(name).isEmpty();
-                if (hasBlocker || showsLockWait(name)) {
+                if (!blockingPids(name).isEmpty()) {
                     long since = waitingSince.computeIfAbsent(name, _ -> System.nanoTime());
-                    isAtRest &= hasPassed(hasBlocker ? needed : needed.plusMillis(100), since);
+                    isAtRest &= hasPassed(needed, since);
                 } else {
                     waitingSince.remove(name);
                     isAtRest = false;
@@ -125,11 +124,6 @@ final class ScheduleSessions implements AutoCloseable {
 
     private List<String> blockingPids(char name) throws IOException {
         return askMonitor(name, "select unnest(pg_blocking_pids(%d))");
-    }
-
-    private boolean showsLockWait(char name) throws IOException {
-        return askMonitor(name, "select wait_event_type from pg_stat_activity where pid = %d")
-                .contains("Lock");
     }
 
     private List<String> askMonitor(char name, String query) throws IOException {

@@ -13,6 +13,11 @@ sealed interface ScheduleVerdict {
         ORDER_OF_LOCKS,
         /// PostgreSQL gave XX000, as it does for some concurrent DDL.
         POSTGRES_FAILED,
+        /// Two sessions made one name, and PostgreSQL reported the unique index of its catalog.
+        DUPLICATE_NAME,
+        /// DDL waited for other DDL over a schema, type or function, which PostgreSQL does not
+        /// lock.
+        STRICTER_OBJECT_LOCK,
         /// Mainstay refused a unique key that was freed after the transaction's snapshot.
         STRICTER_REUSE_OF_KEY,
         /// Mainstay failed a SERIALIZABLE transaction with 40001 where PostgreSQL did not.
