@@ -29,6 +29,9 @@ final class Wire {
     /// The strongest row mode of [Op#TAKE], which stands for the one above it too.
     private static final int FOR_UPDATE = 4;
 
+    private static final int FOR_NO_KEY_UPDATE = 3;
+    private static final int REWRITE = 6;
+
     static final String SERVICE = "mainstay.peer.Route";
 
     static final MethodDescriptor<byte[], byte[]> OPEN =
@@ -113,7 +116,12 @@ final class Wire {
 
     /// The mode to ask for by [Op#TAKE], which knows the row modes 1 to 4.
     static int olderMode(LockRequest request) {
-        return request.isTable() ? request.mode() : Math.clamp(request.mode(), 1, FOR_UPDATE);
+        if (request.isTable()) {
+            return request.mode();
+        }
+        return request.mode() == REWRITE
+                ? FOR_NO_KEY_UPDATE
+                : Math.clamp(request.mode(), 1, FOR_UPDATE);
     }
 
     /// The strongest row mode that [Op#TAKE] may mean.

@@ -40,7 +40,7 @@ final class ChildActions {
         if (isLenient && isThere(parent, reference, key)) {
             return;
         }
-        if (find(parent, reference, key, 1).isEmpty()) {
+        if (find(parent, reference, key, Strength.KEY_SHARE).isEmpty()) {
             return;
         }
         var constraint = reference.constraint();
@@ -108,7 +108,8 @@ final class ChildActions {
             writer.triggers.setUpdated(columns);
             writer.triggers.enter(event);
         }
-        for (var child : find(parent, reference, key, Integer.MAX_VALUE)) {
+        var strength = event == 'd' ? Strength.UPDATE : Strength.NO_KEY_UPDATE;
+        for (var child : find(parent, reference, key, strength)) {
             execution.checkCancelled();
             if (event == 'd') {
                 if (prepare(writer, 'd', child, null)) {
@@ -183,7 +184,7 @@ final class ChildActions {
 
     /// Those that refer to the parent's key.
     private List<Child> find(
-            TableLayout parent, Reference reference, @Nullable Object[] key, int atMost) {
+            TableLayout parent, Reference reference, @Nullable Object[] key, Strength strength) {
         var layout = keys.layout(reference.child());
         var own = reference.constraint().columns();
         var referred = ForeignKeys.foreign(reference).columns();
@@ -198,9 +199,9 @@ final class ChildActions {
             hasAll &= sought[i] != null;
         }
         if (isOneToOne) {
-            return hasAll ? find(reference, sought, atMost) : List.of();
+            return hasAll ? find(reference, sought, strength) : List.of();
         }
-        return find(reference, null, row -> equals(parent, layout, reference, row, key), atMost);
+        return find(reference, null, row -> equals(parent, layout, reference, row, key), strength);
     }
 
     private boolean equals(
@@ -224,19 +225,20 @@ final class ChildActions {
     }
 
     /// Those with these values of their own.
-    List<Child> find(Reference reference, @Nullable Object[] key, int atMost) {
+    List<Child> find(Reference reference, @Nullable Object[] key, Strength strength) {
         var layout = keys.layout(reference.child());
-        return find(reference, key, row -> refers(layout, reference, row, key), atMost);
+        return find(reference, key, row -> refers(layout, reference, row, key), strength);
     }
 
     /// Children as they are now, locked. Nobody may add one until the commit, which is checked.
     ///
     /// @param key what an index can look for; null to read all rows
+    /// @param strength KEY_SHARE asks only whether there is a child, and gives one at most
     private List<Child> find(
             Reference reference,
             @Nullable Object @Nullable [] key,
             Predicate<@Nullable Object[]> test,
-            int atMost) {
+            Strength strength) {
         var layout = keys.layout(reference.child());
         var index = key == null ? null : index(layout, reference.constraint().columns());
         byte[] from;
@@ -254,14 +256,17 @@ final class ChildActions {
         // The commit need not rely on the range: whoever adds a child locks its parent.
         // One that is gone when its lock comes may have moved, or others may lie behind it.
         var gone = new HashSet<Key>();
+        int atMost = strength == Strength.KEY_SHARE ? 1 : Integer.MAX_VALUE;
         while (true) {
             var candidates = candidates(layout, index, from, test, gone, atMost);
             var found = new ArrayList<Child>();
             for (var candidate : candidates) {
-                transaction.lock(candidate, Strength.UPDATE, Wait.BLOCK);
+                transaction.lock(candidate, strength, Wait.BLOCK);
                 var now = read(layout, candidate);
                 if (now != null && test.test(now.row)) {
-                    transaction.expectRevision(now.key, now.stored.revision());
+                    if (strength != Strength.KEY_SHARE) {
+                        transaction.expectRevision(now.key, now.stored.revision());
+                    }
                     found.add(now);
                 } else {
                     gone.add(Key.wrap(candidate));

@@ -37,12 +37,14 @@ final class ConflictAction {
         return clash;
     }
 
-    /// Who reads a fixed view may not rely on a row that came later.
+    /// Who reads a fixed view may not rely on a row version that came later.
     private void checkVisible(byte[] key) {
-        if (transaction.isolation() != Isolation.READ_COMMITTED
-                && transaction.getCommitted(key) == null) {
+        if (transaction.isolation() != Isolation.READ_COMMITTED) {
             var row = transaction.getNewest(key);
-            if (row != null && row.revision() != 0) {
+            var visible = transaction.getCommitted(key);
+            if (row != null
+                    && row.revision() != 0
+                    && (visible == null || visible.revision() != row.revision())) {
                 throw new SqlException(
                         SqlState.T_R_SERIALIZATION_FAILURE,
                         "could not serialize access due to concurrent update");

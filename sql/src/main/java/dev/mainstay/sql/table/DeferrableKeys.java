@@ -31,6 +31,9 @@ final class DeferrableKeys {
     /// A row has got these values.
     void written(IndexKeys keys, @Nullable Object[] values) {
         if (keys.isKey(values)) {
+            // The first writer of a key keeps it: the check of a later writer waits for this lock.
+            var prefix = keys.prefix(new KeySink(), values, values.length).toByteArray();
+            var _ = execution.transaction().lock(prefix, Strength.UPDATE, Transaction.Wait.NEVER);
             // The table may be altered meanwhile: that leaves these entries as they are.
             checks.later(constraint(keys.index()), 0, () -> check(keys, values));
         }

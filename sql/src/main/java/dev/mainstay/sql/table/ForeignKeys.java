@@ -48,7 +48,7 @@ final class ForeignKeys {
         this.layouts = layouts;
         this.numbers = numbers;
         conversion = new KeyConversion(execution);
-        parents = new ParentCheck(execution, this);
+        parents = new ParentCheck(execution, this, true);
         children = new ChildActions(execution, this);
         present = new PresentTables(execution);
     }
@@ -227,7 +227,9 @@ final class ForeignKeys {
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
         // It may have lost an index.
         var now = Objects.requireNonNull(present.find(child.oid()));
-        return !children.find(new Reference(now, constraint), values, 1).isEmpty();
+        return !children.find(
+                        new Reference(now, constraint), values, Transaction.Strength.KEY_SHARE)
+                .isEmpty();
     }
 
     static Relation.Foreign foreign(Reference reference) {

@@ -88,12 +88,15 @@ final class MergedRows implements Rows {
             return step != null && write(step, read);
         }
         boolean isDelete = step.plan.command() == Query.Command.DELETE;
-        return switch (lock.take(read, isDelete ? Strength.REMOVAL : Strength.NO_KEY_UPDATE)) {
-            case UNCHANGED -> write(step, read);
-            case CHANGED -> mergeAgain(recheck.run(read), read);
-            case DELETED, BUSY -> mergeAgain(null, read);
-            case SELF_MODIFIED -> throw affectedTwice(isDelete ? 'd' : 'u');
-        };
+        boolean isWritten =
+                switch (lock.take(read, isDelete ? Strength.REMOVAL : Strength.REWRITE)) {
+                    case UNCHANGED -> write(step, read);
+                    case CHANGED -> mergeAgain(recheck.run(read), read);
+                    case DELETED, BUSY -> mergeAgain(null, read);
+                    case SELF_MODIFIED -> throw affectedTwice(isDelete ? 'd' : 'u');
+                };
+        lock.leaveUnwritten();
+        return isWritten;
     }
 
     /// Chooses again after a concurrent change. A partner that is gone, or that no longer matches,

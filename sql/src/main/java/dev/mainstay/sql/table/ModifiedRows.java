@@ -48,8 +48,7 @@ final class ModifiedRows implements Rows {
         values = Expressions.compile(plan.values(), execution);
         returning = Expressions.compile(plan.returning(), execution);
         boolean isInsert = plan.command() == Query.Command.INSERT;
-        strength =
-                plan.command() == Query.Command.UPDATE ? Strength.NO_KEY_UPDATE : Strength.REMOVAL;
+        strength = plan.command() == Query.Command.UPDATE ? Strength.REWRITE : Strength.REMOVAL;
         ahead = isInsert ? null : new RowsAhead(input, plan.keyColumn(), strength, transaction);
         lock = new RowLock(writer.layout(), plan.keyColumn(), 'b', transaction);
         conflict =
@@ -111,7 +110,11 @@ final class ModifiedRows implements Rows {
         if (conflict != null) {
             var clash = conflict.find(row);
             if (clash != null) {
-                return conflict.resolve(clash, row);
+                @Nullable Object @Nullable [] updated = conflict.resolve(clash, row);
+                if (updated == null) {
+                    transaction.writerLocks().unlockForWriting(clash, Strength.NO_KEY_UPDATE);
+                }
+                return updated;
             }
         }
         writer.insert(row);
@@ -120,8 +123,17 @@ final class ModifiedRows implements Rows {
 
     /// Updates or deletes the newest version of a row, and gives what RETURNING asks for.
     private @Nullable Object @Nullable [] change(@Nullable Object[] read) {
+        @Nullable Object @Nullable [] output = change(read, lock.find(read, strength));
+        if (output == null) {
+            lock.relyOnVersion();
+            lock.leaveUnwritten();
+        }
+        return output;
+    }
+
+    private @Nullable Object @Nullable [] change(@Nullable Object[] read, RowLock.Found found) {
         @Nullable Object @Nullable [] row =
-                switch (lock.take(read, strength)) {
+                switch (found) {
                     case UNCHANGED -> read;
                     case CHANGED -> recheck().run(read);
                     case DELETED, BUSY -> null;
@@ -130,7 +142,23 @@ final class ModifiedRows implements Rows {
                         yield null;
                     }
                 };
-        return row == null ? null : returned(write(lock.key(), row), row);
+        if (row == null) {
+            return null;
+        }
+        @Nullable Object[] before = lock.lockedRow();
+        if (plan.command() == Query.Command.DELETE) {
+            lock.relyOnVersion();
+            return returned(delete(lock.key(), before), row);
+        }
+        @Nullable Object[] now = before.clone();
+        for (int i = 0; i < values.length; i++) {
+            now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
+        }
+        if (!writer.layout().hasSameKeys(before, now) && !lock.takeForKeyChange()) {
+            return change(read, lock.find(read, Strength.REMOVAL));
+        }
+        lock.relyOnVersion();
+        return returned(update(lock.key(), before, now), row);
     }
 
     private RecheckRun recheck() {
@@ -152,19 +180,16 @@ final class ModifiedRows implements Rows {
         }
     }
 
-    private @Nullable Object @Nullable [] write(byte[] key, @Nullable Object[] row) {
-        @Nullable Object[] before = lock.lockedRow();
-        if (plan.command() == Query.Command.DELETE) {
-            if (!writer.prepare('d', key, before, null)) {
-                return null;
-            }
-            writer.delete(key, before);
-            return before;
+    private @Nullable Object @Nullable [] delete(byte[] key, @Nullable Object[] before) {
+        if (!writer.prepare('d', key, before, null)) {
+            return null;
         }
-        @Nullable Object[] now = before.clone();
-        for (int i = 0; i < values.length; i++) {
-            now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
-        }
+        writer.delete(key, before);
+        return before;
+    }
+
+    private @Nullable Object @Nullable [] update(
+            byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
         if (!writer.prepare('u', key, before, now)) {
             return null;
         }

@@ -23,6 +23,7 @@ final class ParentCheck {
 
     private final Execution execution;
     private final ForeignKeys keys;
+    private final boolean usesSnapshot;
 
     /// Parents that this statement has found.
     private Set<Key> known = new HashSet<>();
@@ -30,7 +31,10 @@ final class ParentCheck {
     /// Whether the row that is checked may have changed since.
     private boolean isChangeable;
 
-    ParentCheck(Execution execution, ForeignKeys keys) {
+    /// @param usesSnapshot whether a parent must be visible in the transaction's snapshot. As in
+    ///   PostgreSQL, that holds for written rows, and not for the validation of a whole table
+    ParentCheck(Execution execution, ForeignKeys keys, boolean usesSnapshot) {
+        this.usesSnapshot = usesSnapshot;
         this.execution = execution;
         this.keys = keys;
     }
@@ -91,6 +95,16 @@ final class ParentCheck {
     /// another row's.
     private boolean exists(TableLayout parent, IndexKeys index, byte[] entry) {
         var transaction = execution.transaction();
+        if (transaction.getNewest(entry) == null) {
+            // An open insert of the parent is not waited for. This brings a follower up to date.
+            transaction.awaitLock(entry, Strength.EXISTENCE);
+            if (transaction.getNewest(entry) == null) {
+                return false;
+            }
+        }
+        if (usesSnapshot && transaction.writerLocks().isAfterSnapshot(entry)) {
+            return false;
+        }
         var row = index.index().holdsRows() ? entry : null;
         while (true) {
             if (row != null) {

@@ -39,6 +39,7 @@ final class RowLock {
 
     private byte[] key = {};
     private @Nullable Row newest;
+    private Strength taken = Strength.KEY_SHARE;
 
     RowLock(TableLayout layout, int keyColumn, char waiting, Transaction transaction) {
         this.transaction = transaction;
@@ -49,7 +50,15 @@ final class RowLock {
 
     /// @param row of the plan; it has no key on the missing side of an outer join
     Found take(@Nullable Object[] row, Strength strength) {
+        var result = find(row, strength);
+        relyOnVersion();
+        return result;
+    }
+
+    /// As [#take], for a caller that may yet give up the lock, and else calls [#relyOnVersion].
+    Found find(@Nullable Object[] row, Strength strength) {
         newest = null;
+        taken = strength;
         found = Found.UNCHANGED;
         if (row[keyColumn] instanceof byte[] read) {
             key = read;
@@ -61,6 +70,31 @@ final class RowLock {
                     "could not serialize access due to concurrent update");
         }
         return found;
+    }
+
+    /// Makes the lock of an UPDATE that changes a key conflict with FOR KEY SHARE. While it waits,
+    /// the statement must not hold the weaker lock: a holder of FOR KEY SHARE may yet update the
+    /// row.
+    ///
+    /// @return false if the row has changed during the wait, so that [#find] must run again
+    boolean takeForKeyChange() {
+        taken = Strength.REMOVAL;
+        if (transaction.lock(key, taken, Wait.NEVER)) {
+            return true;
+        }
+        transaction.writerLocks().unlockForWriting(key, null);
+        transaction.lock(key, taken, Wait.BLOCK);
+        var now = transaction.getNewest(key);
+        return now != null && now.revision() == Objects.requireNonNull(newest).revision();
+    }
+
+    /// If the statement has not written the row, the row stays locked as by SELECT FOR UPDATE or
+    /// FOR NO KEY UPDATE: an INSERT of its key does not wait.
+    void leaveUnwritten() {
+        transaction
+                .writerLocks()
+                .unlockForWriting(
+                        key, taken == Strength.REMOVAL ? Strength.UPDATE : Strength.NO_KEY_UPDATE);
     }
 
     private boolean hasFixedSnapshot() {
@@ -85,7 +119,7 @@ final class RowLock {
                 return Found.SELF_MODIFIED;
             }
             if (move == null && now != null) {
-                keep(now, strength);
+                newest = now;
                 boolean isEnough =
                         isSame
                                 || (since == seen
@@ -104,12 +138,12 @@ final class RowLock {
         }
     }
 
-    private void keep(Row now, Strength strength) {
-        newest = now;
-        if (strength == Strength.KEY_SHARE) {
+    /// Makes the commit depend on the version that is locked, if there is one.
+    void relyOnVersion() {
+        if (newest != null && taken == Strength.KEY_SHARE) {
             transaction.expectPresent(key);
-        } else {
-            transaction.expectRevision(key, now.revision());
+        } else if (newest != null) {
+            transaction.expectRevision(key, newest.revision());
         }
     }
 

@@ -174,7 +174,7 @@ public final class StoredRewrite implements TableRewrite {
 
     private void checkParents(Relation table, Relation.Constraint constraint, Execution execution) {
         var layout = tables.layout(table, execution);
-        var parents = new ParentCheck(execution, tables.foreignKeys(execution));
+        var parents = new ParentCheck(execution, tables.foreignKeys(execution), false);
         int referred = Objects.requireNonNull(constraint.foreign()).table();
         var parent = Objects.requireNonNull(execution.catalog().relation(referred));
         forEach(

@@ -266,27 +266,32 @@ final class TableWriter {
     }
 
     /// The key of the row that has a unique key, or null: then the key is locked, so that a row can
-    /// be inserted. Whoever is deleting the row, or gives it another key, may leave this one free,
-    /// and is waited for.
+    /// be inserted. An open transaction that has written the row may leave the key free, and is
+    /// waited for.
     ///
     /// @param isLocked whether the row shall be locked for an update
     private byte @Nullable [] owner(IndexKeys keys, byte[] key, boolean isLocked) {
         while (true) {
             var owner = present(keys, key);
             if (owner == null) {
-                transaction.lock(key, Strength.UPDATE, Wait.BLOCK);
-                owner = present(keys, key);
+                if (transaction.writerLocks().lockIfAbsent(key)) {
+                    return null;
+                }
+                continue;
             }
-            if (owner == null || isRebuilding) {
+            if (isRebuilding) {
                 return owner;
             }
             if (isLocked) {
-                transaction.lock(owner, Strength.NO_KEY_UPDATE, Wait.BLOCK);
+                transaction.lock(owner, Strength.REWRITE, Wait.BLOCK);
             } else {
                 transaction.awaitLock(owner, Strength.EXISTENCE);
             }
             if (Arrays.equals(owner, present(keys, key))) {
                 return owner;
+            }
+            if (isLocked) {
+                transaction.writerLocks().unlockForWriting(owner, null);
             }
         }
     }
@@ -338,6 +343,7 @@ final class TableWriter {
     /// others may go on referring to it.
     void update(byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
         counts.add(Kind.UPDATED);
+        transaction.lock(key, Strength.REWRITE, Wait.BLOCK);
         byte[] newKey = key;
         if (primary != null) {
             @Nullable Object[] values = primary.values(now);

@@ -30,13 +30,17 @@ public record LockRequest(Key key, int mode) {
 
     /// The same for row locks.
     private static final int[] ROW_CONFLICTS = {
-        bits(5),
+        bits(5, 6),
         bits(4, 5),
-        bits(3, 4, 5),
-        bits(2, 3, 4, 5),
-        bits(1, 2, 3, 4, 5),
-        bits(0, 1, 2, 3, 4, 5)
+        bits(3, 4, 5, 6),
+        bits(2, 3, 4, 5, 6),
+        bits(1, 2, 3, 4, 5, 6),
+        bits(0, 1, 2, 3, 4, 5, 6),
+        bits(0, 2, 3, 4, 5, 6)
     };
+
+    /// REMOVAL and REWRITE.
+    static final int WRITE_MODES = bits(5, 6);
 
     static LockRequest ofTable(int relation, int mode) {
         var key = ByteBuffer.allocate(1 + Integer.BYTES).put(TABLE).putInt(relation);
@@ -75,7 +79,7 @@ public record LockRequest(Key key, int mode) {
     /// Whether an owner of these modes of the key need not ask for this lock. Only row locks
     /// include the weaker ones: SHARE on a table does not include ROW EXCLUSIVE.
     boolean isIncludedIn(int modes) {
-        return isRow() ? modes >>> mode != 0 : (modes & bit()) != 0;
+        return (modes & bit()) != 0 || (isRow() && (conflicts() & ~conflicts(key, modes)) == 0);
     }
 
     /// The modes that no other owner may hold beside this one.

@@ -64,7 +64,10 @@ final class LockTable {
         try {
             checkOpen(owner);
             var queue = queues.computeIfAbsent(request.key(), LockQueue::new);
-            int position = queue.positionFor(owner);
+            // As in PostgreSQL, a request that may not wait passes no waiter to get a new mode.
+            boolean mayPass =
+                    isWaiting || (queue.holders.getOrDefault(owner, 0) & request.bit()) != 0;
+            int position = mayPass ? queue.positionFor(owner) : queue.waiters.size();
             // As in PostgreSQL, a row lock that no holder is in the way of does not queue.
             boolean isNext = request.isRow() || !queue.isWanted(position, request.conflicts());
             if (isNext && queue.isFree(owner, request.conflicts())) {

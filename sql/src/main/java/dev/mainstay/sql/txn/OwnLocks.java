@@ -116,15 +116,19 @@ final class OwnLocks {
 
     /// False only with [Wait#NEVER].
     boolean take(LockRequest request, Wait wait) {
-        return holds(request)
-                || atLeader(present -> {
-                    checkKept(!request.isForReading());
-                    boolean isTaken = present.take(request, wait == Wait.BLOCK, timeoutNanos);
-                    if (isTaken) {
-                        record(present, List.of(request));
-                    }
-                    return isTaken;
-                });
+        return holds(request) || ask(request, wait);
+    }
+
+    /// Takes a lock even if a stronger one includes it.
+    boolean ask(LockRequest request, Wait wait) {
+        return atLeader(present -> {
+            checkKept(!request.isForReading());
+            boolean isTaken = present.take(request, wait == Wait.BLOCK, timeoutNanos);
+            if (isTaken) {
+                record(present, List.of(request));
+            }
+            return isTaken;
+        });
     }
 
     /// A grant of a leader that is lost by now does not count: a reclaim may have missed it.

@@ -320,6 +320,12 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
+    public WriterLocks writerLocks() {
+        return new WriterLocks(
+                this, replica, locks, k -> fresh.contains(k) || buffer.get(k) != null);
+    }
+
+    @Override
     public void forgetLock(byte[] key) {
         if (buffer.get(key) == null && !fresh.contains(key)) {
             locks.reduce(Map.of(Key.wrap(key), 0));

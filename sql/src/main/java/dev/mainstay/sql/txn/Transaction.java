@@ -26,15 +26,19 @@ public interface Transaction {
         NEVER
     }
 
-    /// As PostgreSQL's row locks, weakest first; around them those of whoever asks whether a unique
-    /// key is taken, and of whoever may leave it free.
+    /// PostgreSQL's four row locks, and three modes that order a check of a unique key behind the
+    /// open writers of the row that has the key.
     enum Strength {
+        /// Waits for REWRITE and REMOVAL, but not for a transaction that has only locked the row.
         EXISTENCE(0),
         KEY_SHARE(1),
         SHARE(2),
         NO_KEY_UPDATE(3),
         UPDATE(4),
-        REMOVAL(5);
+        /// UPDATE, held by a transaction that deletes the row or changes a key of it.
+        REMOVAL(5),
+        /// NO_KEY_UPDATE, held by a transaction that updates the row.
+        REWRITE(6);
 
         private final int mode;
 
@@ -157,6 +161,8 @@ public interface Transaction {
 
     /// Waits until nobody else holds a lock that forbids this one, but does not keep it.
     void awaitLock(byte[] key, Strength strength);
+
+    WriterLocks writerLocks();
 
     /// Gives back the lock of a key that is gone, unless this transaction has written it: others
     /// may insert it.

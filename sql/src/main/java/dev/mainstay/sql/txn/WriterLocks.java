@@ -1,0 +1,76 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.sql.txn.Transaction.Strength;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The locks that a statement takes in order to write, and gives up again if it does not write.
+/// PostgreSQL keeps no lock in these cases, so keeping one would make others wait. One thread.
+public final class WriterLocks {
+    private final Transaction transaction;
+    private final Replica replica;
+    private final OwnLocks locks;
+
+    /// Whether the transaction has written a key, or the key lies in a range that it has made.
+    private final Predicate<byte[]> isOwn;
+
+    WriterLocks(Transaction transaction, Replica replica, OwnLocks locks, Predicate<byte[]> isOwn) {
+        this.transaction = transaction;
+        this.replica = replica;
+        this.locks = locks;
+        this.isOwn = isOwn;
+    }
+
+    /// Locks a unique key in order to insert it. Returns false, without the lock, if another
+    /// transaction has stored the key meanwhile.
+    public boolean lockIfAbsent(byte[] key) {
+        if (isOwn.test(key)) {
+            return transaction.lock(key, Strength.UPDATE, Wait.BLOCK);
+        }
+        transaction.checkCancelled();
+        var stored = Key.wrap(key);
+        int before = locks.modes(stored);
+        locks.take(new LockRequest(stored, Strength.UPDATE.mode()), Wait.BLOCK);
+        if (replica.record(key) != null) {
+            locks.reduce(Map.of(stored, before));
+            return false;
+        }
+        if (hasFixedSnapshot() && transaction.getCommitted(key) != null) {
+            // The transaction would have to see two rows with one key.
+            throw new SqlException(
+                            SqlState.T_R_SERIALIZATION_FAILURE,
+                            "could not serialize access because the key was freed by a concurrent"
+                                    + " transaction")
+                    .withHint("The transaction might succeed if retried.");
+        }
+        return true;
+    }
+
+    /// Whether a stored key is hidden by the snapshot of REPEATABLE READ or SERIALIZABLE.
+    public boolean isAfterSnapshot(byte[] key) {
+        return hasFixedSnapshot() && !isOwn.test(key) && transaction.getCommitted(key) == null;
+    }
+
+    /// Gives up REWRITE and REMOVAL of a row, unless this transaction has written the row.
+    ///
+    /// @param kept the lock that remains in their place
+    public void unlockForWriting(byte[] key, @Nullable Strength kept) {
+        var stored = Key.wrap(key);
+        if (!isOwn.test(key) && (locks.modes(stored) & LockRequest.WRITE_MODES) != 0) {
+            if (kept != null) {
+                locks.ask(new LockRequest(stored, kept.mode()), Wait.BLOCK);
+            }
+            locks.reduce(Map.of(stored, locks.modes(stored) & ~LockRequest.WRITE_MODES));
+        }
+    }
+
+    private boolean hasFixedSnapshot() {
+        return transaction.isolation() != Isolation.READ_COMMITTED;
+    }
+}
