@@ -22,6 +22,7 @@ import io.netty.channel.RecvByteBufAllocator;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -158,6 +159,12 @@ final class GrpcPort {
         if (tls != null) {
             tls.guests().look();
         }
+    }
+
+    List<MethodDescriptor<?, ?>> methods() {
+        return Objects.requireNonNull(server).getServices().stream()
+                .flatMap(service -> service.getServiceDescriptor().getMethods().stream())
+                .toList();
     }
 
     /// The number that it has, also where the address left it open.

@@ -34,17 +34,20 @@ import dev.mainstay.server.route.LeaderDesk;
 import dev.mainstay.server.route.LeaderLink;
 import dev.mainstay.server.security.Attempts;
 import dev.mainstay.server.security.Doorkeeper;
+import dev.mainstay.server.security.HostFile;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.session.Switchover;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
 import dev.mainstay.statemachine.feed.ChangeFeed;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -93,7 +96,7 @@ public final class Node implements AutoCloseable {
         makeRoom(config);
         warnOfSignals(config);
         tls = ConfiguredTls.open(config);
-        doorkeeper = new Doorkeeper(new Attempts(), tls, OperatorKey.make(config.directory()));
+        doorkeeper = doorkeeper(config, tls);
         grpc =
                 new GrpcPort(
                         threads,
@@ -149,6 +152,16 @@ public final class Node implements AutoCloseable {
         if (refusal != null) {
             throw new CannotStartException(refusal);
         }
+    }
+
+    private static Doorkeeper doorkeeper(NodeConfig config, @Nullable Tls tls) throws IOException {
+        var rules = config.security().hostRules();
+        return new Doorkeeper(
+                new Attempts(),
+                tls,
+                config.security().isTlsRequired(),
+                OperatorKey.make(config.directory()),
+                rules == null ? null : HostFile.open(rules));
     }
 
     private void beginUpkeep(OpenDoors doors) {
@@ -280,24 +293,7 @@ public final class Node implements AutoCloseable {
         var json = new ArrayList<ServerServiceDefinition>(etcd.definitions());
         json.add(etcd.guarded(watches));
         var services = new ArrayList<ServerServiceDefinition>(json);
-        services.add(etcd.checked(new AdminService(gateway, machine.appliedIndex()).bindService()));
-        services.add(
-                etcd.checked(
-                        new BackupService(machine::store, identity.group(), scratch).definition()));
-        services.add(new JoinService(gateway, config.directory()).definition());
-        services.add(new HealthStatusManager().getHealthService().bindService());
-        var peers =
-                new PeerService(
-                        identity.group(),
-                        identity.member(),
-                        log,
-                        gateway,
-                        shelf,
-                        threads.eventLoop());
-        services.add(forMembers(peers.bindService()));
-        services.add(forMembers(peers.terms()));
-        services.add(forMembers(peers.coldRanges()));
-        services.add(forMembers(ties.desk().definition()));
+        ownServices(etcd, scratch).forEach(service -> services.add(etcd.authorized(service)));
         grpc.open(
                 new InetSocketAddress(config.listen().host(), config.listen().grpcPort()),
                 services,
@@ -313,8 +309,31 @@ public final class Node implements AutoCloseable {
         return new HttpPort.Guards(etcd.monitors(), httpTls());
     }
 
-    private ServerServiceDefinition forMembers(ServerServiceDefinition service) {
-        return MembersOnly.before(service, tls, config.security());
+    /// The gRPC services that are not etcd's.
+    private List<ServerServiceDefinition> ownServices(EtcdServices etcd, Path scratch) {
+        var peers =
+                new PeerService(
+                        identity.group(),
+                        identity.member(),
+                        log,
+                        gateway,
+                        shelf,
+                        threads.eventLoop());
+        return List.of(
+                new AdminService(gateway, machine.appliedIndex()).bindService(),
+                etcd.unlessDeviant(
+                        new BackupService(machine::store, identity.group(), scratch).definition()),
+                new JoinService(gateway, config.directory()).definition(),
+                new HealthStatusManager().getHealthService().bindService(),
+                peers.bindService(),
+                peers.terms(),
+                peers.coldRanges(),
+                ties.desk().definition());
+    }
+
+    /// Every method that the gRPC port serves.
+    List<MethodDescriptor<?, ?>> grpcMethods() {
+        return grpc.methods();
     }
 
     private static Snapshots.Made made(EtcdSnapshot.Made snapshot) {

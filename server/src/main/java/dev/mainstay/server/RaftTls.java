@@ -108,7 +108,12 @@ final class RaftTls implements Encryption {
         }
         if (first == HANDSHAKE) {
             var read = new ByteArrayInputStream(new byte[] {HANDSHAKE});
-            return line(accepted, tls.acceptMember(accepted, read));
+            var secure = tls.acceptMember(accepted, read);
+            var shown = Tls.shown(secure.getSession());
+            if (shown != null && !tls.isMember(shown)) {
+                throw new IOException("it shows a client's certificate");
+            }
+            return line(accepted, secure);
         }
         if (refusesPlainText()) {
             throw new IOException("it speaks plain text");

@@ -131,8 +131,7 @@ final class SqlFront implements AutoCloseable {
             Doorkeeper doorkeeper,
             SqlAccounts accounts)
             throws IOException {
-        var file = config.security().hostRules();
-        var rules = file == null ? null : HostFile.open(file);
+        var rules = doorkeeper.hostFile();
         var formats = new FormatGate(gateway);
         var promises = new Promises(gateway, identity.directory().resolve("promised"));
         var replica =

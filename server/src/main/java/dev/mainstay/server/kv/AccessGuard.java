@@ -2,29 +2,27 @@ package dev.mainstay.server.kv;
 
 import com.google.protobuf.Message;
 import dev.mainstay.client.proto.LeaseKeepAliveRequest;
+import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.kv.AccessRules.LeaseKeys;
 import dev.mainstay.server.kv.AccessRules.OnDisk;
-import dev.mainstay.server.kv.json.JsonGateway;
+import dev.mainstay.server.kv.json.CallOrigin;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.Doorkeeper;
-import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.Privilege;
 import dev.mainstay.server.security.SparingAudit;
-import dev.mainstay.server.security.Tls;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,98 +30,96 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Stands before all services of the key-value API: lets through what [AccessRules] permit to
-/// whoever asks, as soon as the [Accounts] are in use. On the event loop, as all that calls do.
+/// Stands before every gRPC service of a node, and lets a call through if its caller has the
+/// [Privilege] that the method needs. Runs on the event loop.
 final class AccessGuard implements ServerInterceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(AccessGuard.class);
 
-    /// Who asks, for services that tell of it.
-    private static final Context.Key<Caller> CALLER = Context.key("caller");
+    /// The caller's address, for the service that checks passwords.
+    static final Context.Key<String> ADDRESS = Context.keyWithDefault("address", "-");
 
-    private static final Metadata.Key<String> TOKEN =
-            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> OPERATOR =
-            Metadata.Key.of(OperatorKey.HEADER, Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> AUTHORIZATION =
-            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-
-    private static final Set<String> TELLING =
+    /// The fields of requests that the audit shows. Passwords are not among them.
+    private static final Set<String> AUDITED_FIELDS =
             Set.of(
-                    "etcdserverpb.Auth",
-                    "etcdserverpb.Cluster",
-                    "etcdserverpb.Maintenance",
-                    "mainstay.v1.Admin");
+                    "name",
+                    "user",
+                    "role",
+                    "add",
+                    "remove",
+                    "target",
+                    "ID",
+                    "targetID",
+                    "peerURLs",
+                    "revision");
 
-    private static final Set<String> CHANGES =
-            Set.of(
-                    "AuthEnable",
-                    "AuthDisable",
-                    "UserAdd",
-                    "UserDelete",
-                    "UserChangePassword",
-                    "UserGrantRole",
-                    "UserRevokeRole",
-                    "RoleAdd",
-                    "RoleDelete",
-                    "RoleGrantPermission",
-                    "RoleRevokePermission",
-                    "MemberAdd",
-                    "MemberRemove",
-                    "MemberUpdate",
-                    "MoveLeader",
-                    "ChangeMembers",
-                    "Transfer");
+    private static final Status UNCLASSIFIED =
+            Status.PERMISSION_DENIED.withDescription("nobody is permitted to call this method");
+    private static final Status NOT_A_MEMBER =
+            Status.UNAUTHENTICATED.withDescription("only for members with a certificate");
 
-    private static final Set<String> NAMES = Set.of("name", "user", "role", "remove", "target");
-
+    private final AdministratorCheck administrators;
     private final AccountBook book;
     private final Gateway gateway;
     private final Doorkeeper doorkeeper;
     private final Headers headers;
     private final SparingAudit audit = new SparingAudit();
 
-    /// @param name null before signing on
-    record Caller(@Nullable String name, String address) {
-
-        static final Caller NOBODY = new Caller(null, "this process");
-
-        /// Of the call that this thread has just been given.
-        static Caller now() {
-            var caller = CALLER.get();
-            return caller == null ? NOBODY : caller;
-        }
-    }
-
     AccessGuard(AccountBook book, Gateway gateway, Doorkeeper doorkeeper) {
         this.doorkeeper = doorkeeper;
         this.book = book;
         this.gateway = gateway;
         this.headers = new Headers(gateway);
+        this.administrators = new AdministratorCheck(book, gateway, doorkeeper);
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         var method = call.getMethodDescriptor();
-        boolean isTelling = TELLING.contains(String.valueOf(method.getServiceName()));
-        if (method.getType() == MethodType.UNARY && !isTelling && !book.now().isOn()) {
-            return next.startCall(call, headers);
-        }
-        var guarded = new Guarded<>(call, headers);
-        if (isTelling) {
-            var context = Context.current().withValue(CALLER, guarded.caller());
-            return guarded.listener(Contexts.interceptCall(context, guarded, headers, next));
-        }
-        return guarded.listener(next.startCall(guarded, headers));
+        return switch (Privilege.ofMethod(method.getFullMethodName())) {
+            case null -> refuse(call, headers, UNCLASSIFIED);
+            case MONITOR -> throw new AssertionError("only pages are for monitors: " + method);
+            case ANYBODY -> {
+                var from = CallOrigin.of(call.getAttributes(), headers).host();
+                yield Contexts.interceptCall(
+                        Context.current().withValue(ADDRESS, from), call, headers, next);
+            }
+            case MEMBER ->
+                    !doorkeeper.checksMembers()
+                                    || doorkeeper.mayBeMember(
+                                            CallOrigin.of(call.getAttributes(), headers).shown())
+                            ? next.startCall(call, headers)
+                            : refuse(call, headers, NOT_A_MEMBER);
+            case CLIENT ->
+                    method.getType() == MethodType.UNARY && !book.now().isOn()
+                            ? next.startCall(call, headers)
+                            : new Guarded<>(call, headers, false).start(headers, next);
+            case ADMINISTRATOR -> new Guarded<>(call, headers, true).start(headers, next);
+        };
+    }
+
+    private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Metadata headers, Status why) {
+        var caller = Caller.of(doorkeeper, call.getAttributes(), headers);
+        auditRefusal(call, caller.auditName(Accounts.NONE), caller, why);
+        call.close(why, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private void auditRefusal(
+            ServerCall<?, ?> call, @Nullable String name, Caller caller, Status why) {
+        audit.refused(
+                "etcd",
+                Objects.requireNonNullElse(name, ""),
+                caller.origin().host(),
+                call.getMethodDescriptor().getBareMethodName() + ": " + why.getDescription());
     }
 
     /// A call whose requests are looked at, and which may get an answer from here.
     private final class Guarded<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
-        private final @Nullable String token;
-        private final boolean isOperator;
-        private final @Nullable String jsonClient;
+        private final Caller caller;
+        private final boolean needsAdministrator;
 
         /// As in etcd, who was here before accounts were in use keeps the leases.
         private final boolean wasOpen = !book.now().isOn();
@@ -133,61 +129,28 @@ final class AccessGuard implements ServerInterceptor {
 
         private boolean isRefused;
 
-        /// Whose the latest request was. Volatile: a storage thread may have found it out.
-        private volatile @Nullable String asker;
+        /// What the latest request was checked by. Volatile: a storage thread may have checked it.
+        private volatile Accounts checkedBy = Accounts.NONE;
 
-        Guarded(ServerCall<Q, A> call, Metadata headers) {
+        Guarded(ServerCall<Q, A> call, Metadata headers, boolean needsAdministrator) {
             super(call);
-            var given = headers.get(TOKEN);
-            this.token = given == null ? headers.get(AUTHORIZATION) : given;
-            this.isOperator = doorkeeper.isOperator(headers.get(OPERATOR));
-            this.jsonClient = headers.get(JsonGateway.CLIENT);
+            this.caller = Caller.of(doorkeeper, call.getAttributes(), headers);
+            this.needsAdministrator = needsAdministrator;
         }
 
-        Caller caller() {
-            String name = null;
-            try {
-                name = user(book.now());
-            } catch (Rejection e) {
-                // The request is refused when it is there.
-            }
-            return new Caller(name, address());
-        }
-
-        /// Only a call that came by no network is believed whom it is made for.
-        private String address() {
-            var from = getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-            if (from instanceof InetSocketAddress address) {
-                return address.getAddress().getHostAddress();
-            }
-            return jsonClient == null ? String.valueOf(from) : jsonClient;
-        }
-
-        private @Nullable String user(Accounts accounts) throws Rejection {
-            if (!accounts.isOn()) {
-                return null;
-            }
-            if (isOperator) {
-                return Accounts.ROOT;
-            }
-            if (token != null) {
-                return Tokens.user(accounts, token, System.currentTimeMillis());
-            }
-            var shown = Tls.shown(getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-            return doorkeeper.isMember(shown) ? Accounts.ROOT : Tls.commonName(shown);
-        }
-
-        private void check(Object request, LeaseKeys leases) throws Rejection, OnDisk {
-            var accounts = book.now();
-            if (accounts.isOn() && !(wasOpen && request instanceof LeaseKeepAliveRequest)) {
-                var name = user(accounts);
-                asker = name;
-                AccessRules.check(accounts, name, request, leases);
+        private void check(Object request, LeaseKeys leases, boolean mayBlock)
+                throws Rejection, OnDisk {
+            var accounts = needsAdministrator ? book.local() : book.now();
+            checkedBy = accounts;
+            if (needsAdministrator) {
+                administrators.require(accounts, caller, request, mayBlock);
+            } else if (accounts.isOn() && !(wasOpen && request instanceof LeaseKeepAliveRequest)) {
+                AccessRules.check(accounts, caller.user(accounts), request, leases);
             }
         }
 
-        ServerCall.Listener<Q> listener(ServerCall.Listener<Q> service) {
-            return new Checked(service);
+        ServerCall.Listener<Q> start(Metadata headers, ServerCallHandler<Q, A> next) {
+            return new Checked(next.startCall(this, headers));
         }
 
         /// Lets those requests through that are permitted, as soon as that is known.
@@ -206,7 +169,7 @@ final class AccessGuard implements ServerInterceptor {
             @Override
             public void onMessage(Q request) {
                 try {
-                    check(request, LeaseKeys.inMemory(gateway.store()));
+                    check(request, LeaseKeys.inMemory(gateway.store()), false);
                     pass(request);
                 } catch (Rejection e) {
                     refuse(request, e.error().status());
@@ -216,7 +179,9 @@ final class AccessGuard implements ServerInterceptor {
             }
 
             private void pass(Q request) {
-                tell(request);
+                if (needsAdministrator) {
+                    auditCall((Message) request);
+                }
                 super.onMessage(request);
             }
 
@@ -242,7 +207,7 @@ final class AccessGuard implements ServerInterceptor {
 
             private @Nullable Status objection(Q request) {
                 try (var view = gateway.store().openReadView()) {
-                    check(request, LeaseKeys.of(view));
+                    check(request, LeaseKeys.of(view), true);
                     return null;
                 } catch (Rejection e) {
                     return e.error().status();
@@ -277,30 +242,29 @@ final class AccessGuard implements ServerInterceptor {
             }
         }
 
-        /// Of what changes members, users or roles; passwords are not among the named fields.
-        private void tell(Object request) {
-            var method = String.valueOf(getMethodDescriptor().getBareMethodName());
-            if (!CHANGES.contains(method) || !(request instanceof Message message)) {
-                return;
-            }
-            var what = new StringBuilder(method);
-            message.getAllFields()
+        private void auditCall(Message request) {
+            var what = new StringBuilder(String.valueOf(getMethodDescriptor().getBareMethodName()));
+            request.getAllFields()
                     .forEach((field, value) -> {
-                        if (NAMES.contains(field.getName())) {
-                            what.append(' ').append(Audit.quoted(String.valueOf(value)));
+                        if (AUDITED_FIELDS.contains(field.getName())) {
+                            what.append(' ').append(Audit.quoted(text(field.getName(), value)));
                         }
                     });
-            var caller = caller();
-            Audit.change(caller.name(), caller.address(), what.toString());
+            Audit.change(caller.auditName(checkedBy), caller.origin().host(), what.toString());
+        }
+
+        /// Ids of members are hexadecimal, as etcdctl prints them.
+        private static String text(String field, Object value) {
+            return switch (value) {
+                case NewMember member -> member.getName() + " " + member.getRaftAddress();
+                case Long id when field.endsWith("ID") -> Long.toHexString(id);
+                default -> String.valueOf(value);
+            };
         }
 
         /// A stream of watches goes on: only this one is not made.
         private void refuse(Q request, Status why) {
-            audit.refused(
-                    "etcd",
-                    Objects.requireNonNullElse(asker, ""),
-                    address(),
-                    getMethodDescriptor().getBareMethodName() + ": " + why.getDescription());
+            auditRefusal(this, caller.auditName(checkedBy), caller, why);
             if (request instanceof WatchRequest) {
                 @SuppressWarnings("unchecked") // What such requests are answered with.
                 var answer = (A) refusal(why);

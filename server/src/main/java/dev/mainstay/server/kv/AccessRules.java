@@ -2,15 +2,10 @@ package dev.mainstay.server.kv;
 
 import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.AlarmRequest;
-import dev.mainstay.client.proto.AuthRoleGetRequest;
-import dev.mainstay.client.proto.AuthUserGetRequest;
-import dev.mainstay.client.proto.AuthenticateRequest;
 import dev.mainstay.client.proto.CampaignRequest;
 import dev.mainstay.client.proto.CommitRequest;
-import dev.mainstay.client.proto.CompactionRequest;
 import dev.mainstay.client.proto.DefragmentRequest;
 import dev.mainstay.client.proto.DeleteRangeRequest;
-import dev.mainstay.client.proto.DigestRequest;
 import dev.mainstay.client.proto.HashKVRequest;
 import dev.mainstay.client.proto.HashRequest;
 import dev.mainstay.client.proto.LeaderKey;
@@ -70,7 +65,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
         }
     }
 
-    /// What decides must be read from a disk.
+    /// The check must wait for a disk or a name server, and is to be repeated on a storage thread.
     static final class OnDisk extends Exception {
 
         private static final long serialVersionUID = 1;
@@ -83,17 +78,22 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
     /// @param user null for whoever has not signed on
     static void check(Accounts accounts, @Nullable String user, Object request, LeaseKeys leases)
             throws Rejection, OnDisk {
-        if (request instanceof AuthenticateRequest) {
-            return;
-        }
         if (user == null) {
-            throw new Rejection(
-                    maintains(request) ? EtcdError.NOBODY_MAINTAINS : EtcdError.EMPTY_USER);
+            throw refusal(null, request);
         }
         if (!accounts.isRoot(user)) {
             require(accounts.users().containsKey(user));
             new AccessRules(accounts, user, leases).check(request);
         }
+    }
+
+    /// The words in which etcd refuses the request.
+    static Rejection refusal(@Nullable String user, Object request) {
+        if (maintains(request)) {
+            return new Rejection(
+                    user == null ? EtcdError.NOBODY_MAINTAINS : EtcdError.MAINTENANCE_DENIED);
+        }
+        return new Rejection(user == null ? EtcdError.EMPTY_USER : EtcdError.PERMISSION_DENIED);
     }
 
     private static boolean maintains(Object request) {
@@ -136,15 +136,11 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
             case LeaseGrantRequest _,
                     LeaseKeepAliveRequest _,
                     LeaseLeasesRequest _,
-                    CompactionRequest _,
                     AlarmRequest _,
                     StatusRequest _,
                     MemberListRequest _,
                     MembersRequest _,
-                    DigestRequest _,
                     OutcomeRequest _ -> {}
-            case AuthUserGetRequest get -> require(get.getName().equals(user));
-            case AuthRoleGetRequest get -> require(accounts.hasRole(user, get.getRole()));
             default -> checkRecipe(request);
         }
     }
@@ -158,11 +154,7 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
             case ResignRequest resign -> lead(resign.getLeader());
             case LeaderRequest leader ->
                     require(Permission.Type.READ, Recipes.contenders(leader.getName()));
-            default ->
-                    throw new Rejection(
-                            maintains(request)
-                                    ? EtcdError.MAINTENANCE_DENIED
-                                    : EtcdError.PERMISSION_DENIED);
+            default -> throw refusal(user, request);
         }
     }
 

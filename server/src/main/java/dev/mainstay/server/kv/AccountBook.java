@@ -6,6 +6,7 @@ import dev.mainstay.client.proto.User;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.security.Doorkeeper;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
@@ -15,6 +16,9 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +80,24 @@ final class AccountBook {
         return page().accounts;
     }
 
+    /// As this node has them, with all that it has applied. Needs no majority.
+    Accounts local() {
+        return page().accounts;
+    }
+
+    /// Whether TLS or passwords are in use, so that only administrators may administer.
+    boolean isProtected(Doorkeeper doorkeeper) {
+        return doorkeeper.tls() != null || page().joint.hasPasswords();
+    }
+
+    /// The names of SQL's superusers that may log in.
+    List<String> superusers() {
+        return page().joint.sql().entrySet().stream()
+                .filter(role -> role.getValue().isSuperuser() && role.getValue().canLogin())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     private Page page() {
         var store = gateway.store();
         long changes = store.settingChanges();
@@ -107,9 +129,18 @@ final class AccountBook {
         return newestPage().accounts;
     }
 
+    /// As [#newest], but waits for a majority only so long.
+    Accounts newestWithin(Duration patience) throws Rejection, InterruptedException {
+        return newestPage(patience.toNanos()).accounts;
+    }
+
     private Page newestPage() throws Rejection, InterruptedException {
+        return newestPage(timeoutNanos);
+    }
+
+    private Page newestPage(long waitNanos) throws Rejection, InterruptedException {
         var answer = new ArrayBlockingQueue<Readiness>(1);
-        gateway.whenStrict(System.nanoTime() + timeoutNanos, answer::add);
+        gateway.whenStrict(System.nanoTime() + waitNanos, answer::add);
         var readiness = answer.take();
         if (!(readiness instanceof Readiness.Ready)) {
             throw new Rejection(EtcdError.of(readiness));
@@ -135,6 +166,26 @@ final class AccountBook {
             if (after.equals(page.accounts) || isWritten(page.setting, page.joint.toStore(after))) {
                 return;
             }
+        }
+    }
+
+    /// The accounts with a key that signs tokens; the first call makes the key. Blocks.
+    Accounts withTokenKey() throws Rejection, InterruptedException {
+        if (local().tokenKey().isEmpty()) {
+            change(accounts -> accounts.withTokenKey(Tokens.newKey()));
+        }
+        return local();
+    }
+
+    /// Makes the key for tokens as soon as there is a password: when the first user signs on, there
+    /// may be no majority. To be called now and then, on a thread that may block.
+    void prepareTokenKey() throws InterruptedException {
+        try {
+            if (page().joint.hasPasswords()) {
+                var _ = withTokenKey();
+            }
+        } catch (Rejection e) {
+            LOG.debug("the key for tokens is made later: {}", e.getMessage());
         }
     }
 

@@ -117,6 +117,11 @@ record Accounts(
         return isOn ? this : new Accounts(true, revision, newKey, users, roles);
     }
 
+    /// Keeps a key that is there already.
+    Accounts withTokenKey(ByteString key) {
+        return tokenKey.isEmpty() ? new Accounts(isOn, revision, key, users, roles) : this;
+    }
+
     Accounts disabled() {
         return isOn ? new Accounts(false, revision + 1, tokenKey, users, roles) : this;
     }

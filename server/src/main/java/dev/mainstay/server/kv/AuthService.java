@@ -104,17 +104,11 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(
             AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
-        var from = AccessGuard.Caller.now().address();
+        var from = AccessGuard.ADDRESS.get();
         WaitingCall.start(
                 observer,
                 () -> {
-                    var accounts = book.newest();
-                    if (!accounts.isOn()) {
-                        throw new Rejection(EtcdError.AUTH_NOT_ENABLED);
-                    }
-                    signOns.signOn(accounts, request.getName(), request.getPassword(), from);
-                    var token =
-                            Tokens.give(accounts, request.getName(), System.currentTimeMillis());
+                    var token = signOns.signOn(request.getName(), request.getPassword(), from);
                     return AuthenticateResponse.newBuilder()
                             .setHeader(headers.now())
                             .setToken(token)

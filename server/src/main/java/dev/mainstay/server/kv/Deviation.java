@@ -19,6 +19,7 @@ final class Deviation implements ServerInterceptor {
     private static final Pattern FOR_OPERATORS =
             Pattern.compile(
                     "(mainstay.v1.Admin|etcdserverpb.Cluster)/.*"
+                            + "|etcdserverpb.Auth/Authenticate"
                             + "|etcdserverpb.Maintenance/(?!Snapshot).*");
 
     private final Gateway gateway;

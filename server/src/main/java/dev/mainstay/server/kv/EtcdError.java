@@ -75,6 +75,10 @@ enum EtcdError {
                     + " first"),
 
     PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "etcdserver: permission denied"),
+    ADMINISTRATOR_NEEDED(
+            Status.Code.PERMISSION_DENIED,
+            "etcdserver: permission denied: this needs an administrator, such as a superuser of SQL"
+                    + " (--user) or a certificate for root"),
     INVALID_TOKEN(Status.Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
     // Its maintenance calls have plain Go errors for the same.
     NOBODY_MAINTAINS(Status.Code.UNKNOWN, "auth: user name is empty"),

@@ -95,9 +95,14 @@ public final class EtcdServices {
                 limited, leaderRequired, deviation, answers, minimumLsn);
     }
 
-    /// `service` with the look at who asks only: for those that are not etcd's.
-    public ServerServiceDefinition checked(ServerServiceDefinition service) {
-        return ServerInterceptors.intercept(service, access, deviation);
+    /// `service` with the check of who calls: for those that are not etcd's.
+    public ServerServiceDefinition authorized(ServerServiceDefinition service) {
+        return ServerInterceptors.intercept(service, access);
+    }
+
+    /// `service`, which refuses its calls while this member's state differs from the others'.
+    public ServerServiceDefinition unlessDeviant(ServerServiceDefinition service) {
+        return ServerInterceptors.intercept(service, deviation);
     }
 
     public Monitors monitors() {
@@ -108,6 +113,7 @@ public final class EtcdServices {
     public void lookAtUsers() throws InterruptedException {
         if (gateway.standing().isReady()) {
             book.complete();
+            book.prepareTokenKey();
         }
     }
 

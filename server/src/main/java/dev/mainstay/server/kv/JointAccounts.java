@@ -104,6 +104,11 @@ record JointAccounts(Accounts stored, Map<String, SqlUser> sql) {
                 : new RoleLink(role.oid(), ByteString.copyFromUtf8(role.secret())).in(user);
     }
 
+    boolean hasPasswords() {
+        return sql.values().stream().anyMatch(role -> !role.secret().isEmpty())
+                || stored.users().values().stream().anyMatch(user -> !user.getPassword().isEmpty());
+    }
+
     /// Whether there is a user whom SQL should know, and does not.
     boolean isIncomplete() {
         return stored.users().entrySet().stream()

@@ -1,5 +1,6 @@
 package dev.mainstay.server.kv;
 
+import dev.mainstay.client.proto.AuthenticateRequest;
 import dev.mainstay.client.proto.MemberListRequest;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.StatusRequest;
@@ -12,7 +13,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 
 /// What a member without a vote answers of etcd's API: its status, reads that need not be strict,
-/// and a backup. Etcd's clients go on to another member then.
+/// signing on and a backup. Etcd's clients go on to another member then.
 ///
 /// It also lists the members, unlike etcd's: a new one may ask it for the way. And it answers our
 /// own clients all they ask: they name the cluster that they talk to.
@@ -67,7 +68,7 @@ final class LearnerLimits implements ServerInterceptor {
 
     private static boolean isAnswered(Object request) {
         return switch (request) {
-            case StatusRequest _, MemberListRequest _ -> true;
+            case AuthenticateRequest _, StatusRequest _, MemberListRequest _ -> true;
             case RangeRequest range -> range.getSerializable();
             default -> false;
         };

@@ -42,6 +42,8 @@ public final class Tls {
     public static final int SESSION_SECONDS = 30;
 
     private static final char[] NO_PASSWORD = {};
+    private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+    private static final String ANY_USE = "2.5.29.37.0";
 
     /// @param clientCa who vouches for clients; null if they need no certificate
     /// @param memberCa who vouches for members; null if those who vouch for clients do
@@ -235,8 +237,18 @@ public final class Tls {
         return isTrusted(chain, trust);
     }
 
+    /// Where one authority vouches for both, a certificate that is for clients only is no member's.
     public boolean isMember(X509Certificate[] chain) {
-        return isTrusted(chain, memberTrust);
+        return (knowsMembers() || mayServe(chain[0])) && isTrusted(chain, memberTrust);
+    }
+
+    private static boolean mayServe(X509Certificate certificate) {
+        try {
+            var uses = certificate.getExtendedKeyUsage();
+            return uses == null || uses.contains(SERVER_AUTH) || uses.contains(ANY_USE);
+        } catch (CertificateException e) {
+            return false;
+        }
     }
 
     private static boolean isTrusted(X509Certificate[] chain, CurrentTrust by) {

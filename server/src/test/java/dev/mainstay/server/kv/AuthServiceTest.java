@@ -33,11 +33,15 @@ import dev.mainstay.client.proto.WatchGrpc;
 import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
 import dev.mainstay.server.security.ScramSecret;
+import io.grpc.CallOptions;
 import io.grpc.Metadata;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.stub.AbstractStub;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -100,7 +104,7 @@ class AuthServiceTest {
         addUser("root", "pw");
         assertThat(error(() -> etcd.auth().authEnable(enable)))
                 .isEqualTo("9 etcdserver: root user does not have root role");
-        assertThat(error(() -> token("root", "pw")))
+        assertThat(error(() -> token("nobody", "pw")))
                 .isEqualTo("9 etcdserver: authentication is not enabled");
         grant(etcd.auth(), "root", "root");
         var _ = etcd.auth().authEnable(enable);
@@ -116,6 +120,65 @@ class AuthServiceTest {
                 as(token("root", "pw"), etcd.auth())
                         .authDisable(AuthDisableRequest.getDefaultInstance());
         assertThat(error(() -> etcd.put("a", "1"))).isEqualTo("no error");
+    }
+
+    /// A service that somebody adds without saying whom it is for.
+    @Test
+    void aMethodThatIsNotClassified_isRefused() throws Exception {
+        var method =
+                KVGrpc.getRangeMethod().toBuilder().setFullMethodName("new.Service/Read").build();
+        var service =
+                ServerServiceDefinition.builder("new.Service")
+                        .addMethod(
+                                method,
+                                ServerCalls.asyncUnaryCall((_, answer) -> answer.onCompleted()))
+                        .build();
+        var name = InProcessServerBuilder.generateName();
+        var server =
+                InProcessServerBuilder.forName(name)
+                        .addService(etcd.services.authorized(service))
+                        .build()
+                        .start();
+        var channel = InProcessChannelBuilder.forName(name).build();
+        try {
+            assertThat(
+                            error(() ->
+                                    ClientCalls.blockingUnaryCall(
+                                            channel, method, CallOptions.DEFAULT, range("a", ""))))
+                    .isEqualTo("7 nobody is permitted to call this method");
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
+    }
+
+    /// A caller in process has no address, so SQL does not trust it.
+    @Test
+    void oneSqlPassword_closesAdministration_toOtherMachines() throws Exception {
+        var name = InProcessServerBuilder.generateName();
+        var server =
+                InProcessServerBuilder.forName(name)
+                        .addServices(etcd.services.definitions())
+                        .build()
+                        .start();
+        var channel = InProcessChannelBuilder.forName(name).build();
+        var auth = AuthGrpc.newBlockingStub(channel);
+        var list = AuthUserListRequest.getDefaultInstance();
+        try {
+            assertThat(auth.userList(list).getUsersList()).isEmpty();
+
+            etcd.sql.put("postgres", ScramSecret.of("p").text(), true);
+
+            assertThat(error(() -> auth.userList(list)))
+                    .startsWith(DENIED + ": this needs an admin");
+            assertThat(error(() -> KVGrpc.newBlockingStub(channel).put(put("a"))))
+                    .isEqualTo("no error");
+            assertThat(as(token("postgres", "p"), auth).userList(list).getUsersList())
+                    .containsExactly("postgres");
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+        }
     }
 
     /// Hands on what comes, or how it ended.

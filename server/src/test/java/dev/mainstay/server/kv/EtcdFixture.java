@@ -63,7 +63,7 @@ final class EtcdFixture implements AutoCloseable {
                     () ->
                             new Snapshots.Made(
                                     Files.write(Files.createTempFile("made", ".db"), SNAPSHOT), 52),
-                    new Doorkeeper(new Attempts(), null, null));
+                    new Doorkeeper(new Attempts(), null, true, null, null));
     private final Server server;
     final ManagedChannel channel;
 

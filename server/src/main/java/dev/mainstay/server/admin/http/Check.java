@@ -19,7 +19,7 @@ enum Check {
     LIVENESS("/liveness"),
     READINESS("/readiness");
 
-    private static final Map<String, Check> BY_PATH = byPath();
+    static final Map<String, Check> BY_PATH = byPath();
 
     private final String paths;
 

@@ -10,6 +10,7 @@ import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.security.Monitors;
 import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.Privilege;
 import dev.mainstay.server.security.SparingAudit;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.FileHandles;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
@@ -36,10 +36,6 @@ public final class HttpPort implements AutoCloseable {
     private static final String JSON = "application/json";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
     private static final String SECONDS_MAX = "10";
-
-    /// Pages that tell more than whether the node is well.
-    private static final Set<String> TELLING =
-            Set.of("/metrics", "/patroni", "/cluster", "/history", "/config");
 
     private final HttpServer server;
     private final ExecutorService threads =
@@ -134,9 +130,14 @@ public final class HttpPort implements AutoCloseable {
         if (!isLook(exchange.getRequestMethod())) {
             return refusal(405, "only GET, HEAD and OPTIONS");
         }
-        var who = onlooker(exchange, TELLING.contains(path));
+        var privilege = Privilege.ofPage(path);
+        if (privilege == null) {
+            return refusal(404, "no such path: " + path);
+        }
+        boolean isRestricted = privilege != Privilege.ANYBODY;
+        var who = onlooker(exchange, isRestricted);
         var objection = onlookers.objection(who);
-        if (objection != null && TELLING.contains(path)) {
+        if (objection != null && isRestricted) {
             audit.refused(
                     "http", "", who.address().getHostAddress(), path + ": " + objection.why());
             if (objection.status() == 401) {

@@ -6,6 +6,7 @@ import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.server.security.Monitors;
 import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.Privilege;
 import dev.mainstay.server.security.SparingAudit;
 import io.grpc.Channel;
 import io.grpc.Metadata;
@@ -34,15 +35,10 @@ import org.slf4j.LoggerFactory;
 /// them. Runs on the connections' event loops and keeps nothing between requests.
 public final class JsonGateway {
 
-    /// Tells the services the address of whom a call is made for.
-    public static final Metadata.Key<String> CLIENT =
-            Metadata.Key.of("mainstay-json-client", Metadata.ASCII_STRING_MARSHALLER);
-
     private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
 
     private static final String VERSION = "{\"etcdserver\":\"3.5.21\",\"etcdcluster\":\"3.5.0\"}";
-    private static final Set<String> PAGES =
-            Set.of("/version", "/health", "/livez", "/readyz", "/metrics");
+    static final Set<String> PAGES = Set.of("/version", "/health", "/livez", "/readyz", "/metrics");
     private static final Duration HEALTH_TIMEOUT = Duration.ofSeconds(5);
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -104,7 +100,7 @@ public final class JsonGateway {
         var uri = request.uri();
         int mark = uri.indexOf('?');
         var path = mark < 0 ? uri : uri.substring(0, mark);
-        if (PAGES.contains(path)) {
+        if (PAGES.contains(path) && Privilege.ofPage(path) != null) {
             if (request.method().equals(HttpMethod.GET)) {
                 show(path, uri.substring(path.length()), request.headers(), reply);
             } else {
@@ -132,13 +128,15 @@ public final class JsonGateway {
     }
 
     private void show(String page, String question, HttpHeaders headers, Reply reply) {
+        if (Privilege.ofPage(page) != Privilege.ANYBODY) {
+            assert page.equals("/metrics") : page;
+            var authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
+            var operator = headers.get(OperatorKey.HEADER);
+            Thread.startVirtualThread(() -> showMetrics(authorization, operator, reply));
+            return;
+        }
         switch (page) {
             case "/version" -> reply.json(HttpResponseStatus.OK, VERSION);
-            case "/metrics" -> {
-                var authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
-                var operator = headers.get(OperatorKey.HEADER);
-                Thread.startVirtualThread(() -> showMetrics(authorization, operator, reply));
-            }
             case "/livez" -> new Probe(reply, true).healthy();
             case "/readyz" -> health(question, true, new Probe(reply, true));
             default -> {
@@ -216,7 +214,7 @@ public final class JsonGateway {
 
     private static Metadata headers(FullHttpRequest request, Reply reply) {
         var headers = new Metadata();
-        headers.put(CLIENT, reply.client());
+        reply.origin().writeTo(headers);
         var token = request.headers().get(HttpHeaderNames.AUTHORIZATION);
         if (token != null) {
             headers.put(TOKEN, token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);

@@ -14,7 +14,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import java.net.InetSocketAddress;
+import io.netty.handler.ssl.SslHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -50,12 +50,16 @@ final class Reply {
         return context.executor();
     }
 
+    CallOrigin origin() {
+        var secured = context.pipeline().get(SslHandler.class);
+        return CallOrigin.of(
+                context.channel().remoteAddress(),
+                secured == null ? null : secured.engine().getSession());
+    }
+
     /// The client's address.
     String client() {
-        return context.channel().remoteAddress() instanceof InetSocketAddress from
-                        && from.getAddress() != null
-                ? from.getAddress().getHostAddress()
-                : "-";
+        return CallOrigin.of(context.channel().remoteAddress(), null).host();
     }
 
     boolean isKeepAlive() {

@@ -20,7 +20,7 @@ final class Routes {
 
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/", "/v3alpha/");
 
-    private static final Map<String, MethodDescriptor<?, ?>> METHODS =
+    static final Map<String, MethodDescriptor<?, ?>> METHODS =
             Map.<String, MethodDescriptor<?, ?>>ofEntries(
                     entry("kv/range", KVGrpc.getRangeMethod()),
                     entry("kv/put", KVGrpc.getPutMethod()),

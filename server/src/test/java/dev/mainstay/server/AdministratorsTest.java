@@ -1,0 +1,275 @@
+package dev.mainstay.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import com.google.protobuf.ByteString;
+import dev.mainstay.client.proto.AuthGrpc;
+import dev.mainstay.client.proto.AuthenticateRequest;
+import dev.mainstay.client.proto.DeleteRangeRequest;
+import dev.mainstay.client.proto.KVGrpc;
+import dev.mainstay.client.proto.RangeRequest;
+import dev.mainstay.server.cli.Await;
+import dev.mainstay.server.kv.json.JsonPaths;
+import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.OwnAuthority;
+import dev.mainstay.server.security.Privilege;
+import dev.mainstay.server.security.Tls;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/// Who may administer a node that has TLS and SQL passwords, and where nobody said `auth enable`.
+class AdministratorsTest {
+
+    private static final String BACKUP = "mainstay.v1.Backups/Backup";
+    private static final String TRUST = "host all postgres 127.0.0.1/32 trust\n";
+    private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("mainstay.audit");
+    private static final Queue<String> JOURNAL = new ConcurrentLinkedQueue<>();
+    private static final List<ManagedChannel> CHANNELS = new ArrayList<>();
+    private static final AppenderBase<ILoggingEvent> READER =
+            new AppenderBase<>() {
+                @Override
+                protected void append(ILoggingEvent line) {
+                    JOURNAL.add(line.getFormattedMessage());
+                }
+            };
+
+    @TempDir static Path folder;
+    private static OwnAuthority ours;
+    private static InProcessNode place;
+    private static Node node;
+    private static Tls app;
+
+    @BeforeAll
+    static void start() throws Exception {
+        READER.start();
+        AUDIT.addAppender(READER);
+        AUDIT.setLevel(Level.INFO);
+        AUDIT.setAdditive(false);
+        Files.writeString(folder.resolve("hba"), TRUST);
+        ours = new OwnAuthority(folder.resolve("n0"));
+        place = InProcessNode.configure(folder, "n0", "security.hba_file = hba").with(ours.first());
+        node = InProcessNode.found(place).getFirst();
+        place.sql("ALTER ROLE postgres PASSWORD 'super'; CREATE ROLE app LOGIN PASSWORD 'plain'");
+        app = Tls.open(ours.client("app"));
+    }
+
+    @AfterAll
+    static void stop() {
+        CHANNELS.forEach(ManagedChannel::shutdownNow);
+        node.close();
+        AUDIT.detachAppender(READER);
+        AUDIT.setLevel(null);
+        AUDIT.setAdditive(true);
+    }
+
+    private static Channel connect(Tls as) {
+        var credentials =
+                TlsChannelCredentials.newBuilder().keyManager(as.keys()).trustManager(as.trust());
+        CHANNELS.add(Grpc.newChannelBuilder(place.address(), credentials.build()).build());
+        return CHANNELS.getLast();
+    }
+
+    private static Channel plain() {
+        CHANNELS.add(
+                Grpc.newChannelBuilder(place.address(), InsecureChannelCredentials.create())
+                        .build());
+        return CHANNELS.getLast();
+    }
+
+    private static Channel with(Channel channel, String header, String value) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);
+        return ClientInterceptors.intercept(
+                channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private static Channel signOn(Channel channel, String name, String password) {
+        var user = AuthenticateRequest.newBuilder().setName(name).setPassword(password).build();
+        return with(
+                channel, "token", AuthGrpc.newBlockingStub(channel).authenticate(user).getToken());
+    }
+
+    /// Every method can read the empty message.
+    private static final class EmptyMessage implements MethodDescriptor.Marshaller<String> {
+        @Override
+        public InputStream stream(String message) {
+            return new ByteArrayInputStream(new byte[0]);
+        }
+
+        @Override
+        public String parse(InputStream stream) {
+            return "";
+        }
+    }
+
+    private static Code call(Channel channel, String method) {
+        var descriptor =
+                MethodDescriptor.newBuilder(new EmptyMessage(), new EmptyMessage())
+                        .setType(MethodType.SERVER_STREAMING)
+                        .setFullMethodName(method)
+                        .build();
+        try {
+            ClientCalls.blockingServerStreamingCall(channel, descriptor, CallOptions.DEFAULT, "")
+                    .forEachRemaining(_ -> {});
+            return Code.OK;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus().getCode();
+        }
+    }
+
+    @Test
+    void everyGrpcMethod_isClassified_andAClientGetsOnlyTheClientsOnes() {
+        var channel = connect(app);
+        var open = new ArrayList<String>();
+        for (var method : node.grpcMethods()) {
+            var name = method.getFullMethodName();
+            var privilege = Privilege.ofMethod(name);
+            assertThat(privilege).as(name).isNotNull();
+            if (privilege == Privilege.ADMINISTRATOR) {
+                assertThat(call(channel, name)).as(name).isEqualTo(Code.PERMISSION_DENIED);
+            } else if (privilege == Privilege.MEMBER) {
+                assertThat(call(channel, name)).as(name).isEqualTo(Code.UNAUTHENTICATED);
+            } else {
+                open.add(method.getBareMethodName());
+            }
+        }
+        assertThat(String.join(" ", open.stream().distinct().sorted().toList()))
+                .isEqualTo(
+                        "Alarm AuthStatus Authenticate Campaign Certify Check Commit DeleteRange"
+                            + " Leader LeaseGrant LeaseKeepAlive LeaseLeases LeaseRevoke"
+                            + " LeaseTimeToLive Lock MemberList Members Observe Outcome Proclaim"
+                            + " Put Range Read Resign Status Txn Unlock Watch");
+    }
+
+    private static int post(HttpClient client, String path) throws Exception {
+        var request =
+                HttpRequest.newBuilder(URI.create("https://" + place.address() + "/v3/" + path))
+                        .POST(HttpRequest.BodyPublishers.ofString("{}"));
+        return client.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
+
+    private static HttpClient https(Tls as) {
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(as.context())
+                .build();
+    }
+
+    @Test
+    void everyJsonPath_isClassified_andKnowsTheCallersCertificate() throws Exception {
+        assertThat(JsonPaths.pages()).allMatch(page -> Privilege.ofPage(page) != null);
+        try (var client = https(app);
+                var root = https(Tls.open(ours.client("postgres")))) {
+            for (var route : JsonPaths.methods().entrySet()) {
+                var privilege = Privilege.ofMethod(route.getValue().getFullMethodName());
+                assertThat(privilege).as(route.getKey()).isNotNull();
+                if (privilege == Privilege.ADMINISTRATOR) {
+                    assertThat(post(client, route.getKey())).as(route.getKey()).isEqualTo(403);
+                }
+            }
+            assertThat(post(client, "cluster/member/list")).isEqualTo(200);
+            assertThat(post(root, "auth/user/list")).isEqualTo(200);
+        }
+        assertThat(JOURNAL).contains("change: UserList user=\"postgres\" from=127.0.0.1");
+    }
+
+    @Test
+    void aBackup_isForAdministrators_andAuditedWithTheirNames() throws IOException {
+        var client = connect(app);
+        var key = OperatorKey.read(place.config().directory()).orElseThrow();
+
+        assertThat(call(client, BACKUP)).isEqualTo(Code.PERMISSION_DENIED);
+        assertThat(call(signOn(plain(), "app", "plain"), BACKUP)).isEqualTo(Code.PERMISSION_DENIED);
+        assertThat(call(with(client, OperatorKey.HEADER, "0"), BACKUP))
+                .isEqualTo(Code.PERMISSION_DENIED);
+        assertThat(call(with(client, "token", "x.y.z"), BACKUP)).isEqualTo(Code.UNAUTHENTICATED);
+        assertThatThrownBy(() -> signOn(plain(), "postgres", "wrong"))
+                .hasMessageContaining("authentication failed");
+
+        assertThat(call(signOn(client, "postgres", "super"), BACKUP)).isEqualTo(Code.OK);
+        assertThat(call(connect(Tls.open(ours.client("root"))), BACKUP)).isEqualTo(Code.OK);
+        assertThat(call(connect(Tls.open(ours.member("n1"))), BACKUP)).isEqualTo(Code.OK);
+        assertThat(call(with(client, OperatorKey.HEADER, key), BACKUP)).isEqualTo(Code.OK);
+        for (var name : List.of("postgres", "root", "n1")) {
+            assertThat(JOURNAL)
+                    .contains("change: Backup user=\"%s\" from=127.0.0.1".formatted(name));
+        }
+        assertThat(JOURNAL).anyMatch(line -> line.matches("refused: user=\"app\" .*Backup: .*"));
+    }
+
+    @Test
+    void anAccountThatIsOnlyCalledRoot_isNoAdministrator() throws Exception {
+        place.sql("CREATE ROLE root LOGIN PASSWORD 'mine'");
+
+        assertThat(call(signOn(plain(), "root", "mine"), BACKUP)).isEqualTo(Code.PERMISSION_DENIED);
+    }
+
+    @Test
+    void thisMachine_isAdministrator_onlyWhileSqlTrustsIt() throws Exception {
+        var channel = plain();
+        var list = "etcdserverpb.Auth/RoleList";
+        assertThat(call(channel, list)).isEqualTo(Code.OK);
+
+        useRules("host all all all scram-sha-256\n" + TRUST, channel, list, Code.PERMISSION_DENIED);
+        useRules(TRUST, channel, list, Code.OK);
+    }
+
+    private static void useRules(String rules, Channel channel, String method, Code expected)
+            throws Exception {
+        Files.writeString(folder.resolve("hba"), rules);
+        Await.until(() -> call(channel, method) == expected);
+    }
+
+    @Test
+    void theWidestRangeOfKeys_holdsNoSqlData() throws Exception {
+        place.sql("CREATE TABLE secret AS SELECT 'hidden' AS word");
+        var keys = KVGrpc.newBlockingStub(connect(app));
+        var zero = ByteString.copyFrom(new byte[1]);
+        var all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
+
+        assertThat(keys.range(all).getKvsList())
+                .extracting(kv -> kv.getKey().toStringUtf8())
+                .containsExactly("greeting");
+        var deleted =
+                keys.deleteRange(
+                        DeleteRangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build());
+
+        assertThat(deleted.getDeleted()).isEqualTo(1);
+        assertThat(place.sql("SELECT word FROM secret")).isEqualTo("hidden");
+    }
+}
