@@ -1,5 +1,5 @@
-# Prometheus' rules for Mainstay. Scrape /metrics on the HTTP port (SQL port + 3) of every node, as a
-# job whose name begins with "mainstay".
+# Prometheus' rules for Mainstay. Scrape /metrics of every node, as one job for each cluster whose name
+# begins with "mainstay": operations.md has the configuration. alerts-test.yml tests these rules.
 groups:
   - name: mainstay
     rules:
@@ -10,6 +10,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           description: "The others go on as long as they are a majority. Its journal says why it ended."
+      - alert: MainstayAllNodesDown
+        expr: max by (job) (up{job=~"mainstay.*"}) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "No node of {{ $labels.job }} answers"
+          description: "Start the nodes. If they run, Prometheus cannot scrape them: its page of targets says why."
+      - alert: MainstayNotMonitored
+        expr: absent(up{job=~"mainstay.*"}) or (max by (job) (up{job=~"mainstay.*"}) == 1 unless on (job) mainstay_has_leader)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no metrics of Mainstay, so no other alert can fire"
+          description: "No job whose name begins with mainstay has targets, or its targets are no Mainstay nodes."
       - alert: MainstayNoLeader
         expr: max by (job) (mainstay_has_leader) == 0
         for: 30s

@@ -32,10 +32,7 @@ import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.server.peer.PeerService;
 import dev.mainstay.server.route.LeaderDesk;
 import dev.mainstay.server.route.LeaderLink;
-import dev.mainstay.server.security.Attempts;
 import dev.mainstay.server.security.Doorkeeper;
-import dev.mainstay.server.security.HostFile;
-import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.session.Switchover;
 import dev.mainstay.server.telemetry.FileHandles;
@@ -86,6 +83,7 @@ public final class Node implements AutoCloseable {
     private final @Nullable Tls tls;
     private final @Nullable RaftTls raftTls;
     private final Doorkeeper doorkeeper;
+    private final CertificateUpkeep certificates;
     private final SqlAccounts accounts = new SqlAccounts();
     private final AtomicBoolean isLookingAtUsers = new AtomicBoolean();
     private final AtomicBoolean isLookingAfterSql = new AtomicBoolean();
@@ -96,7 +94,8 @@ public final class Node implements AutoCloseable {
         makeRoom(config);
         warnOfSignals(config);
         tls = ConfiguredTls.open(config);
-        doorkeeper = doorkeeper(config, tls);
+        doorkeeper = ConfiguredTls.doorkeeper(config, tls);
+        certificates = new CertificateUpkeep(config, tls);
         grpc =
                 new GrpcPort(
                         threads,
@@ -152,16 +151,6 @@ public final class Node implements AutoCloseable {
         if (refusal != null) {
             throw new CannotStartException(refusal);
         }
-    }
-
-    private static Doorkeeper doorkeeper(NodeConfig config, @Nullable Tls tls) throws IOException {
-        var rules = config.security().hostRules();
-        return new Doorkeeper(
-                new Attempts(),
-                tls,
-                config.security().isTlsRequired(),
-                OperatorKey.make(config.directory()),
-                rules == null ? null : HostFile.open(rules));
     }
 
     private void beginUpkeep(OpenDoors doors) {
@@ -319,16 +308,21 @@ public final class Node implements AutoCloseable {
                         gateway,
                         shelf,
                         threads.eventLoop());
-        return List.of(
-                new AdminService(gateway, machine.appliedIndex()).bindService(),
-                etcd.unlessDeviant(
-                        new BackupService(machine::store, identity.group(), scratch).definition()),
-                new JoinService(gateway, config.directory()).definition(),
-                new HealthStatusManager().getHealthService().bindService(),
-                peers.bindService(),
-                peers.terms(),
-                peers.coldRanges(),
-                ties.desk().definition());
+        var services =
+                new ArrayList<>(
+                        List.of(
+                                new AdminService(gateway, machine.appliedIndex()).bindService(),
+                                etcd.unlessDeviant(
+                                        new BackupService(machine::store, identity.group(), scratch)
+                                                .definition()),
+                                new JoinService(gateway, config.directory()).definition(),
+                                new HealthStatusManager().getHealthService().bindService(),
+                                peers.bindService(),
+                                peers.terms(),
+                                peers.coldRanges(),
+                                ties.desk().definition()));
+        services.addAll(certificates.services());
+        return services;
     }
 
     /// Every method that the gRPC port serves.
@@ -373,6 +367,7 @@ public final class Node implements AutoCloseable {
             every(10_000, () -> threads.upkeep(this::lookAtGuests));
             var revocations = new SharedRevocations(config.directory(), gateway);
             every(1_000, () -> threads.upkeep(revocations::look));
+            every(1_000, () -> threads.upkeep(() -> certificates.run(gateway, links::channel)));
         }
         if (raftTls != null) {
             every(1_000, () -> threads.upkeep(() -> raftTls.look(gateway)));

@@ -147,6 +147,7 @@ final class SqlFront implements AutoCloseable {
                         comparison,
                         new Vitals(ties.gauges, identity.currentDirectory(), replica.times()));
         cluster.showRules(() -> SignOnRules.of(rules));
+        cluster.joinWith(() -> ConfiguredTls.joinOptions(config));
         var engine = new SqlEngine(database, cluster);
         int number = CancelForwarder.number(identity.member());
         var sessions =

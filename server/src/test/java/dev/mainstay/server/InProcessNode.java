@@ -26,11 +26,16 @@ record InProcessNode(Path file, NodeConfig config) {
 
     /// The data directory is `folder/name`.
     ///
-    /// @param lines further lines of the configuration
+    /// @param lines further lines of the configuration, which win
     static InProcessNode configure(Path folder, String name, String... lines)
             throws IOException, BadConfig {
-        var all = new ArrayList<>(List.of(lines));
-        all.addAll(List.of("node.name = " + name, "node.directory = " + name, "disk.reserve = 0"));
+        var all =
+                new ArrayList<>(
+                        List.of(
+                                "node.name = " + name,
+                                "node.directory = " + name,
+                                "disk.reserve = 0"));
+        all.addAll(List.of(lines));
         // All ports are held at once, so that none is given twice.
         var held = new ArrayList<ServerSocket>();
         for (var use : List.of("sql", "grpc", "raft", "http")) {
@@ -76,9 +81,10 @@ record InProcessNode(Path file, NodeConfig config) {
     /// Runs a statement as the superuser, and returns its first value, or "" if it has none.
     String sql(String text) throws SQLException {
         var url =
-                "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres&sslmode=disable&options=-c%%20ha.route=leader";
-        try (var connection =
-                        DriverManager.getConnection(url.formatted(config.listen().sqlPort()));
+                "jdbc:postgresql://127.0.0.1:"
+                        + config.listen().sqlPort()
+                        + "/postgres?user=postgres&sslmode=disable&options=-c%20ha.route=leader";
+        try (var connection = DriverManager.getConnection(url);
                 var statement = connection.createStatement()) {
             if (!statement.execute(text)) {
                 return "";

@@ -175,7 +175,10 @@ public final class MainstayCluster implements KvCluster {
         var line =
                 List.of(program.toString(), "status", "--endpoints", String.join(",", endpoints()));
         var answer = new Answer(line, Command.run(line, COMMAND));
-        answer.orThrow();
+        // A cluster with a member down answers with 3.
+        if (answer.ran().exit() != 3) {
+            answer.orThrow();
+        }
         return answer.ran().out().lines().toList();
     }
 

@@ -91,14 +91,16 @@ public final class JoinService {
 
     private static Map<String, String> ask(Channel channel, Struct question) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        var said = new HashMap<String, String>();
-        ClientCalls.blockingUnaryCall(channel, CERTIFY, options, question)
-                .getFieldsMap()
-                .forEach((name, value) -> said.put(name, value.getStringValue()));
-        return said;
+        return fields(ClientCalls.blockingUnaryCall(channel, CERTIFY, options, question));
     }
 
-    private static Struct struct(Map<String, String> fields) {
+    static Map<String, String> fields(Struct struct) {
+        var fields = new HashMap<String, String>();
+        struct.getFieldsMap().forEach((name, value) -> fields.put(name, value.getStringValue()));
+        return fields;
+    }
+
+    static Struct struct(Map<String, String> fields) {
         var struct = Struct.newBuilder();
         fields.forEach((name, value) ->
                 struct.putFields(name, Value.newBuilder().setStringValue(value).build()));
@@ -147,7 +149,8 @@ public final class JoinService {
         }
         if (!authority.hasKeys()) {
             throw refusal(
-                    "join the member on which mainstay token was run: only it can let others in");
+                    "this member has no keys of the authority yet: join the one that made the"
+                            + " token");
         }
         var node = field(question, "node");
         var host = field(question, "host");

@@ -2,7 +2,10 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.client.proto.AuthGrpc;
 import dev.mainstay.client.proto.AuthenticateRequest;
+import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.Authority;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
 import io.grpc.Channel;
@@ -15,7 +18,9 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -50,7 +55,35 @@ final class Access {
             description = "Sign on; a password that is not given is asked for.")
     private @Nullable String user;
 
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description =
+                    "Ask this machine's node with this configuration, as its administrator. Needs"
+                            + " the right to read its data directory.")
+    private @Nullable Path config;
+
     private @Nullable Path directory;
+
+    /// The nodes to ask. With `--config` that is one node, whose own credentials are used.
+    List<String> endpoints(List<String> given) throws Failure, BadConfig {
+        if (config == null) {
+            return given;
+        }
+        var node = ConfigLoader.load(config);
+        if (OperatorKey.read(node.directory()).isEmpty()) {
+            throw new Failure(
+                    "%s cannot be read, or its node has never run: use sudo"
+                            .formatted(node.directory()));
+        }
+        if (node.security().certificate() == null && Authority.isIn(node.directory())) {
+            var own = Authority.open(node.directory()).files();
+            node = node.with(own.certificate(), own.key(), own.clientCa(), own.memberCa());
+        }
+        directory = node.directory();
+        showCertificateOf(node.security());
+        return List.of(Addresses.join(node.advertise().host(), node.advertise().grpcPort()));
+    }
 
     /// As whoever can read a node's data directory: only that node believes it.
     static Access inside(Path directory) {
@@ -66,26 +99,30 @@ final class Access {
             OperatorKey.read(directory).ifPresent(key -> headers.put(OPERATOR, key));
         }
         if (user != null) {
-            headers.put(TOKEN, token(channel, user));
+            token(channel, user).ifPresent(token -> headers.put(TOKEN, token));
         }
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
-    /// As etcdctl does.
-    private static String token(Channel channel, String user) throws Failure {
+    /// Empty if the cluster does not ask this user for a password; etcdctl goes on then too.
+    private static Optional<String> token(Channel channel, String user) throws Failure {
         int colon = user.indexOf(':');
         var name = colon < 0 ? user : user.substring(0, colon);
         var password = colon < 0 ? asked(name) : user.substring(colon + 1);
         try {
-            return AuthGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(SIGN_ON_SECONDS_MAX, TimeUnit.SECONDS)
-                    .authenticate(
-                            AuthenticateRequest.newBuilder()
-                                    .setName(name)
-                                    .setPassword(password)
-                                    .build())
-                    .getToken();
+            return Optional.of(
+                    AuthGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(SIGN_ON_SECONDS_MAX, TimeUnit.SECONDS)
+                            .authenticate(
+                                    AuthenticateRequest.newBuilder()
+                                            .setName(name)
+                                            .setPassword(password)
+                                            .build())
+                            .getToken());
         } catch (StatusRuntimeException e) {
+            if (String.valueOf(e.getMessage()).endsWith("authentication is not enabled")) {
+                return Optional.empty();
+            }
             throw new Failure(NoAnswer.of(name, e));
         }
     }
@@ -104,13 +141,16 @@ final class Access {
     static Access of(NodeConfig.Security security, @Nullable String user) {
         var access = new Access();
         access.user = user;
-        if (security.areMembersEncrypted()) {
-            access.authority =
-                    security.memberCa() == null ? security.clientCa() : security.memberCa();
-            access.certificate = security.certificate();
-            access.key = security.key();
-        }
+        access.showCertificateOf(security);
         return access;
+    }
+
+    private void showCertificateOf(NodeConfig.Security security) {
+        if (security.areMembersEncrypted()) {
+            authority = security.memberCa() == null ? security.clientCa() : security.memberCa();
+            certificate = security.certificate();
+            key = security.key();
+        }
     }
 
     /// @param isTls whether the address begins with `https`

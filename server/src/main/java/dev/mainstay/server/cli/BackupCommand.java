@@ -2,13 +2,14 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.server.backup.BackupFile;
+import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -44,7 +45,7 @@ final class BackupCommand implements Callable<Integer> {
     private Path file = Path.of("");
 
     @Override
-    public Integer call() throws Failure, IOException {
+    public Integer call() throws Failure, BadConfig, IOException {
         if (Files.exists(file)) {
             throw new Failure(file + " exists already");
         }
@@ -62,24 +63,33 @@ final class BackupCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void fetch(Path part) throws Failure, IOException {
+    private void fetch(Path part) throws Failure, BadConfig, IOException {
         var failures = new ArrayList<String>();
-        for (var endpoint : endpoints) {
+        for (var endpoint : access.endpoints(endpoints)) {
+            Files.deleteIfExists(part);
             try (var remote = new RemoteAdmin(endpoint, access);
-                    var out =
-                            FileChannel.open(
-                                    part,
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.TRUNCATE_EXISTING,
-                                    StandardOpenOption.WRITE)) {
+                    var out = PrivateFiles.create(part)) {
                 remote.backup(new Progress(out)::take);
                 out.force(true);
+                warnIfAlone(remote);
                 return;
             } catch (Failure e) {
                 failures.add(e.getMessage());
             }
         }
         throw new Failure("no node gives a backup: " + String.join("; ", failures));
+    }
+
+    private static void warnIfAlone(RemoteAdmin remote) {
+        try {
+            if (remote.members().getLeader().isEmpty()) {
+                System.err.printf(
+                        "mainstay: %s has no leader: the backup may lack the newest commits%n",
+                        remote);
+            }
+        } catch (Failure e) {
+            System.err.println("mainstay: the backup's age is unknown: " + e.getMessage());
+        }
     }
 
     /// Writes what comes, and says now and then how much is missing.

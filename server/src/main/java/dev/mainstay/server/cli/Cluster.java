@@ -3,8 +3,8 @@ package dev.mainstay.server.cli;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -345,7 +345,7 @@ final class Cluster {
     Member beginAnew(ClusterNode node, RemoteAdmin remote)
             throws Failure, BadConfig, IOException, InterruptedException {
         node.erase();
-        Files.createDirectories(node.config().directory());
+        PrivateFiles.createFolder(node.config().directory());
         var self = Addresses.newMember(node.config());
         starter.permit(
                 node.config().directory(),

@@ -1,5 +1,6 @@
 package dev.mainstay.server.cli;
 
+import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -21,7 +22,7 @@ final class DirectoryLock implements AutoCloseable {
 
     /// Makes the folder if it is missing.
     static DirectoryLock take(Path directory) throws Failure, IOException {
-        Files.createDirectories(directory);
+        PrivateFiles.createFolder(directory);
         requireOwn(directory);
         var channel =
                 FileChannel.open(
@@ -32,6 +33,8 @@ final class DirectoryLock implements AutoCloseable {
             channel.close();
             throw new Failure(directory + " is in use by another process");
         }
+        // RocksDB's native code is unpacked here if the temporary folder is mounted noexec.
+        System.setProperty("mainstay.native.fallback", directory.toString());
         return new DirectoryLock(channel);
     }
 

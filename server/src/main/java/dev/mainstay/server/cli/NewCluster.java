@@ -5,6 +5,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.server.backup.AnyBackup;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ final class NewCluster {
     private void fill(Path directory, Member self, @Nullable Path backup)
             throws StartRefused, IOException {
         var who = new Bootstrap(description.group(), self.id(), members);
-        Files.createDirectories(directory);
+        PrivateFiles.createFolder(directory);
         if (backup == null) {
             starter.permit(directory, who);
         } else {

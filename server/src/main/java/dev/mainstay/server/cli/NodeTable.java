@@ -18,12 +18,13 @@ final class NodeTable {
     private int down;
 
     private int stopped;
+    private boolean isDegraded;
 
     NodeTable(List<ClusterNode> nodes) {
         this.nodes = List.copyOf(nodes);
     }
 
-    /// The exit code: 0 if there is a leader.
+    /// Returns the exit code of [StatusCommand].
     int print() throws Failure, IOException {
         for (var node : nodes) {
             add(node);
@@ -33,7 +34,10 @@ final class NodeTable {
         if (stopped < nodes.size() && down * 2 >= nodes.size()) {
             Cli.print(LostMajority.WAY_OUT);
         }
-        return isLed ? 0 : 1;
+        if (!isLed) {
+            return 1;
+        }
+        return isDegraded ? StatusCommand.DEGRADED : 0;
     }
 
     private void add(ClusterNode node) throws Failure, IOException {
@@ -53,6 +57,7 @@ final class NodeTable {
                 number(report.map(NodeReport::applied)),
                 number(report.map(NodeReport::lag)),
                 node.grpcAddress());
+        isDegraded |= report.map(NodeReport::isDiskFull).orElse(true);
         isLed |= report.filter(r -> r.role().equals("leader")).isPresent();
         if (report.filter(NodeReport::isDiskFull).isPresent()) {
             remarks.add(NodeReport.nearlyFull(node.name()));

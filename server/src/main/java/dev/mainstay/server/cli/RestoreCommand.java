@@ -3,6 +3,7 @@ package dev.mainstay.server.cli;
 import dev.mainstay.server.backup.AnyBackup;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
+import dev.mainstay.server.security.Authority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -95,11 +96,19 @@ final class RestoreCommand implements Callable<Integer> {
             if (!ServerCommand.isNew(config)) {
                 throw new Failure(config.directory() + " is not empty: a backup needs a new one");
             }
-            OwnCertificates.found(config, isEncrypted);
+
+            ServerCommand.closeToOthers(config);
             var self = Addresses.newMember(config);
             long group = config.group() == 0 ? Addresses.newNumber() : config.group();
             starter.restore(
                     file, config.directory(), new Bootstrap(group, self.id(), List.of(self)));
+            if (OwnCertificates.found(config, isEncrypted)) {
+                Cli.print(
+                        "A backup holds no keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"
+                                .formatted(
+                                        Authority.open(config.directory()).files().memberCa(),
+                                        configFile));
+            }
         }
         Cli.print("restored; start it with: mainstay server --config " + configFile);
     }

@@ -11,6 +11,7 @@ import dev.mainstay.server.telemetry.Journal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -96,6 +97,7 @@ final class ServerCommand implements Callable<Integer> {
         Ports.check(told);
         Journal.open();
         try (var _ = DirectoryLock.take(told.directory())) {
+            closeToOthers(told);
             if (join != null && token != null) {
                 OwnCertificates.fetch(told, join, token);
             } else if (isFirst && isNew(told)) {
@@ -213,6 +215,21 @@ final class ServerCommand implements Callable<Integer> {
         } catch (RuntimeException e) {
             Journal.fatal(START_FAILED, "cannot start: " + e, e);
             throw e;
+        }
+    }
+
+    /// Takes all rights from others on a data directory that somebody has made beforehand. A folder
+    /// with other contents is left alone: its name may be a mistake.
+    static void closeToOthers(NodeConfig config) throws IOException {
+        var directory = config.directory();
+        if (!isNew(config) && Identity.groupOf(directory).isEmpty()) {
+            return;
+        }
+        try {
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        } catch (IOException e) {
+            LoggerFactory.getLogger(ServerCommand.class)
+                    .warn("other users may be able to read {}: {}", directory, e.toString());
         }
     }
 

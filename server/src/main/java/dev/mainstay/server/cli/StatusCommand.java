@@ -2,6 +2,7 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.client.proto.MemberStatus;
 import dev.mainstay.client.proto.MembersResponse;
+import dev.mainstay.server.config.BadConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -13,7 +14,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Prints one line per member of a running cluster.")
+        description = {
+            "Prints one line per member of a running cluster.",
+            "Exits with 0 if all is well, 1 without a leader or an answer, 3 if a member is down or"
+                    + " its disk is nearly full."
+        })
 final class StatusCommand implements Callable<Integer> {
 
     static final String ENDPOINTS = "127.0.0.1:7401,127.0.0.1:7411,127.0.0.1:7421";
@@ -27,6 +32,9 @@ final class StatusCommand implements Callable<Integer> {
             description = "gRPC addresses of nodes; the first that answers is asked.")
     private List<String> endpoints = List.of();
 
+    /// The cluster serves, but somebody must look at it. Exit code 2 is a mistyped command.
+    static final int DEGRADED = 3;
+
     @Mixin private Access access = new Access();
 
     private static final String NO_MAJORITY =
@@ -38,7 +46,7 @@ final class StatusCommand implements Callable<Integer> {
     private record Answer(MembersResponse members, List<String> nearlyFull) {}
 
     @Override
-    public Integer call() throws Failure {
+    public Integer call() throws Failure, BadConfig {
         var answer = ask();
         var response = answer.members;
         var table = new Table("NAME", "ROLE", "TERM", "APPLIED", "LAG", "ADDRESSES");
@@ -50,7 +58,17 @@ final class StatusCommand implements Callable<Integer> {
         if (isWithoutMajority(response)) {
             Cli.print(NO_MAJORITY);
         }
-        return response.getLeader().isEmpty() ? 1 : 0;
+        return exitCode(response, answer.nearlyFull);
+    }
+
+    static int exitCode(MembersResponse response, List<String> nearlyFull) {
+        if (response.getLeader().isEmpty()) {
+            return 1;
+        }
+        boolean isAnyDown =
+                response.getMembersList().stream()
+                        .anyMatch(member -> member.getRole().equals("down"));
+        return isAnyDown || !nearlyFull.isEmpty() ? DEGRADED : 0;
     }
 
     private static boolean isWithoutMajority(MembersResponse response) {
@@ -63,9 +81,9 @@ final class StatusCommand implements Callable<Integer> {
         return response.getLeader().isEmpty() && down * 2 >= all;
     }
 
-    private Answer ask() throws Failure {
+    private Answer ask() throws Failure, BadConfig {
         var failures = new ArrayList<String>();
-        for (var endpoint : endpoints) {
+        for (var endpoint : access.endpoints(endpoints)) {
             try (var remote = new RemoteAdmin(endpoint, access)) {
                 var members = remote.members();
                 return new Answer(members, remote.nearlyFull(members));

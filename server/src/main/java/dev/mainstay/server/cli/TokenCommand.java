@@ -3,9 +3,9 @@ package dev.mainstay.server.cli;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.JoinToken;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,8 +19,6 @@ import picocli.CommandLine.Option;
             "mainstay server --config FILE --join HOST:PORT --token TOKEN"
         })
 final class TokenCommand implements Callable<Integer> {
-
-    private static final Duration LIFE = Duration.ofHours(1);
 
     @Option(
             names = "--config",
@@ -36,12 +34,22 @@ final class TokenCommand implements Callable<Integer> {
                             + " node, and the others with --join and their tokens.")
     private boolean isNew;
 
+    @Option(
+            names = "--rotate",
+            description =
+                    "First replace the authority, whose keys may have been stolen. The old one is"
+                            + " trusted until you end it.")
+    private boolean isRotating;
+
     @Override
     public Integer call() throws Failure, BadConfig, IOException {
-        if (isNew) {
+        if (isRotating) {
+            var _ = authority(file);
+            var _ = Authority.found(ConfigLoader.load(file).directory());
+        } else if (isNew) {
             OwnCertificates.found(ConfigLoader.load(file), true);
         }
-        Cli.print(authority(file).token(LIFE).text());
+        Cli.print(authority(file).token(JoinToken.LIFE).text());
         return 0;
     }
 
@@ -55,7 +63,7 @@ final class TokenCommand implements Callable<Integer> {
         var authority = Authority.open(directory);
         if (!authority.hasKeys()) {
             throw new Failure(
-                    "%s has no keys of the cluster's authority: run this on the host that began the cluster"
+                    "%s has no keys of the cluster's authority yet: run this on another member. If no member has them: mainstay token --new"
                             .formatted(directory));
         }
         return authority;

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -29,8 +28,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster's own authority, in the folder `tls` of a member's data directory: it vouches for
-/// nodes and, by another key, for clients. Its private keys stay with the member that began the
-/// cluster, which lets others in; those have its certificates and their own.
+/// nodes and, by another key, for clients. Every member holds its private keys ([AuthorityKeys]),
+/// so every member can let others in.
 public final class Authority {
 
     /// Of the data directory.
@@ -62,7 +61,11 @@ public final class Authority {
 
     /// Whether this member can let others in.
     public boolean hasKeys() {
-        return Files.exists(folder.resolve(NODES + ".key"));
+        return keys().areHere();
+    }
+
+    public AuthorityKeys keys() {
+        return new AuthorityKeys(folder);
     }
 
     private X509Certificate certificate(String name) throws IOException {
@@ -92,29 +95,29 @@ public final class Authority {
         } catch (GeneralSecurityException e) {
             throw new IOException("no authority could be made: " + e.getMessage(), e);
         }
+        if (isIn(directory)) {
+            open(directory).keys().write(files);
+            return open(directory);
+        }
         return write(directory, files);
     }
 
-    /// For this user alone; all or nothing where there was no folder.
+    /// Writes all or nothing where there was no folder.
     private static Authority write(Path directory, Map<String, String> files) throws IOException {
-        var made = directory.resolve(FOLDER + ".new");
-        DurableFiles.deleteTree(made);
-        var mine = PosixFilePermissions.fromString("rwx------");
-        Files.createDirectories(made, PosixFilePermissions.asFileAttribute(mine));
-        PemFiles.giveAway(made);
-        for (var file : files.entrySet()) {
-            var path = Files.writeString(made.resolve(file.getKey()), file.getValue());
-            PemFiles.giveAway(path);
-        }
         var folder = directory.resolve(FOLDER);
-        if (Files.exists(folder)) {
-            for (var name : files.keySet()) {
-                Files.move(
-                        made.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-            }
-            Files.delete(made);
-        } else {
-            Files.move(made, folder, StandardCopyOption.ATOMIC_MOVE);
+        var into = isIn(directory) ? folder : directory.resolve(FOLDER + ".new");
+        if (!into.equals(folder)) {
+            DurableFiles.deleteTree(into);
+            PrivateFiles.createFolder(directory);
+            PrivateFiles.createFolder(into);
+            PemFiles.giveAway(into);
+        }
+        for (var file : files.entrySet()) {
+            PrivateFiles.replace(into.resolve(file.getKey()), file.getValue());
+        }
+        if (!into.equals(folder)) {
+            Files.move(into, folder, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(directory);
         }
         return open(directory);
     }
@@ -150,6 +153,8 @@ public final class Authority {
         var files = new LinkedHashMap<String, String>();
         files.put(SELF + ".key", PemFiles.text(key));
         SAID.forEach(name -> files.put(name, said.get(name)));
+        // Keys that were here belong to an earlier authority; the other members offer the newest.
+        Files.deleteIfExists(directory.resolve(FOLDER).resolve(NODES + ".key"));
         // Whoever finds the key without it asks again.
         Files.deleteIfExists(directory.resolve(FOLDER).resolve(SELF + ".crt"));
         return write(directory, files);
@@ -187,12 +192,10 @@ public final class Authority {
             var keys = newKeys();
             // Whoever finds only one of them makes both anew.
             Files.deleteIfExists(certificate);
-            Files.writeString(key, PemFiles.text(keys.getPrivate()));
-            var made = folder.resolve(SELF + ".new");
+            PrivateFiles.replace(key, PemFiles.text(keys.getPrivate()));
             var said = vouch(node, host, keys.getPublic().getEncoded());
             remember(said);
-            Files.writeString(made, said.get("node.crt"));
-            Files.move(made, certificate, StandardCopyOption.ATOMIC_MOVE);
+            PrivateFiles.replace(certificate, Objects.requireNonNull(said.get("node.crt")));
         }
         if (!Files.exists(certificate)
                 || !names(PemFiles.certificates(certificate).getFirst()).contains(written(host))) {
@@ -201,9 +204,14 @@ public final class Authority {
                                     + " as a new member")
                             .formatted(host));
         }
+        return files();
+    }
+
+    /// Where the node's certificate and those that it trusts lie. Writes nothing.
+    public Tls.Pems files() {
         return new Tls.Pems(
-                certificate,
-                key,
+                folder.resolve(SELF + ".crt"),
+                folder.resolve(SELF + ".key"),
                 folder.resolve(CLIENTS + ".crt"),
                 folder.resolve(NODES + ".crt"),
                 null,
@@ -248,15 +256,13 @@ public final class Authority {
         try {
             var made = issuer(CLIENTS).client(client, CLIENT_LIFE);
             if (!Files.exists(into)) {
-                Files.createDirectories(into);
+                PrivateFiles.createFolder(into);
                 PemFiles.giveAway(into);
             }
             var key = into.resolve(client + ".key");
             var certificate = into.resolve(client + ".crt");
             var authority = into.resolve("ca.crt");
-            var mine = PosixFilePermissions.fromString("rw-------");
-            var _ = Files.createFile(key, PosixFilePermissions.asFileAttribute(mine));
-            Files.writeString(key, PemFiles.text(made.key()));
+            PrivateFiles.write(key, PemFiles.text(made.key()));
             remember(PemFiles.text(made.certificate()));
             Files.writeString(certificate, PemFiles.text(made.certificate()));
             Files.writeString(authority, Files.readString(folder.resolve(NODES + ".crt")));
@@ -326,7 +332,11 @@ public final class Authority {
     public JoinToken token(Duration life) throws IOException {
         try {
             var name = JoinToken.PREFIX + HexFormat.of().toHexDigits(System.nanoTime());
-            return JoinToken.of(certificate(NODES), issuer(CLIENTS).client(name, life));
+            // After a new authority was made, this node shows the old one's until it restarts.
+            var own = folder.resolve(SELF + ".crt");
+            var shown =
+                    Files.exists(own) ? PemFiles.certificates(own).getLast() : certificate(NODES);
+            return JoinToken.of(shown, issuer(CLIENTS).client(name, life));
         } catch (GeneralSecurityException e) {
             throw new IOException("no token could be made: " + e.getMessage(), e);
         }

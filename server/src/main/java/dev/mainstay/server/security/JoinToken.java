@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import javax.net.ssl.KeyManager;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param authority the hash of the certificate that vouches for nodes
 public record JoinToken(byte[] authority, X509Certificate certificate, byte[] key) {
+
+    /// How long a token for an operator is valid.
+    public static final Duration LIFE = Duration.ofHours(1);
 
     /// Of the name in the certificate; a number follows.
     static final String PREFIX = "join-";

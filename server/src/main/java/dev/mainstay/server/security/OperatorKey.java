@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -32,15 +30,7 @@ public final class OperatorKey {
         var random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
         var key = HexFormat.of().formatHex(random);
-        var part = directory.resolve(FILE + ".new");
-        Files.deleteIfExists(part);
-        var _ =
-                Files.createFile(
-                        part,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(part, key);
-        Files.move(part, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+        PrivateFiles.replace(directory.resolve(FILE), key);
         return new OperatorKey(key);
     }
 

@@ -102,7 +102,8 @@ final class PemFiles {
     /// Writes a file whole or not at all, and the folder for it if there is none.
     static void keep(Path folder, String name, byte[] content) throws IOException {
         if (!Files.exists(folder)) {
-            giveAway(Files.createDirectories(folder));
+            PrivateFiles.createFolder(folder);
+            giveAway(folder);
             DurableFiles.syncDirectory(folder.resolve(".."));
         }
         DurableFiles.replace(folder.resolve(name), content);

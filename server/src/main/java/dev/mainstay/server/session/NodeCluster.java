@@ -49,6 +49,9 @@ public final class NodeCluster implements Cluster {
 
     private final Vitals vitals;
 
+    /// Volatile: set once, by the thread that starts the node.
+    private volatile Supplier<String> joinOptions = () -> "";
+
     public NodeCluster(Gateway gateway, Chronicle chronicle, Comparison comparison, Vitals vitals) {
         this.gateway = gateway;
         this.vitals = vitals;
@@ -79,6 +82,11 @@ public final class NodeCluster implements Cluster {
     /// By which users are let in.
     public void showRules(Supplier<List<SignOnRule>> shown) {
         rules = shown;
+    }
+
+    /// What follows the address in the command that starts a new member.
+    public void joinWith(Supplier<String> options) {
+        joinOptions = options;
     }
 
     /// By which way members' sessions are asked.
@@ -231,9 +239,10 @@ public final class NodeCluster implements Cluster {
         checkAddress(address, null);
         change(members -> members.announce(List.of("http://" + address), isReplica));
         return gateway.membership()
-                .find(gateway.standing().self())
-                .map(Member::grpcAddress)
-                .orElse("HOST:PORT");
+                        .find(gateway.standing().self())
+                        .map(Member::grpcAddress)
+                        .orElse("HOST:PORT")
+                + joinOptions.get();
     }
 
     /// In this order: a machine that comes back with an empty disk has its address again.

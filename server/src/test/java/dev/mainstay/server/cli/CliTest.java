@@ -3,13 +3,17 @@ package dev.mainstay.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.server.config.Settings;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +86,31 @@ class CliTest {
         assertThat(run("server", "--config", config.toString(), "--init")).isEqualTo(1);
 
         assertThat(err.toString()).contains("--init is for the first start");
+    }
+
+    @Test
+    void aRestore_saysThatItMakesANewAuthority_andKeepsItPrivate(@TempDir Path folder)
+            throws IOException {
+        var config =
+                Files.writeString(
+                        folder.resolve("n1.conf"), "node.name = n1\nnode.directory = data\n");
+        var backup = Files.writeString(folder.resolve("all.bak"), "anything");
+        var printed = new ByteArrayOutputStream();
+        var before = System.out;
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            assertThat(run("restore", backup.toString(), "--config", config.toString(), "--tls"))
+                    .isZero();
+        } finally {
+            System.setOut(before);
+        }
+
+        assertThat(printed.toString(StandardCharsets.UTF_8))
+                .contains("a new certificate authority");
+        assertThat(Files.getPosixFilePermissions(folder.resolve("data")))
+                .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        assertThat(Files.getPosixFilePermissions(folder.resolve("data/tls/clients.key")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test

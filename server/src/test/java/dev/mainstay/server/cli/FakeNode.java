@@ -15,7 +15,7 @@ import java.util.List;
 
 /// A node without log and data: it keeps its member id, and `n0` always leads. Its `main` is what a
 /// test cluster runs as a process.
-final class FakeNode implements NodeStarter {
+public final class FakeNode implements NodeStarter {
 
     private static final String FILE = "bootstrap";
     private static final String REMOVED = "removed";

@@ -4,6 +4,8 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
@@ -13,12 +15,22 @@ import org.rocksdb.RocksDB;
 /// made, without loading it first.
 final class RocksLibrary {
 
+    /// A system property with the folder to use if the temporary one is mounted noexec.
+    private static final String FALLBACK = "mainstay.native.fallback";
+
+    /// Guarded by the class.
+    private static boolean isLoaded;
+
     private RocksLibrary() {}
 
     static synchronized void load() {
+        if (isLoaded) {
+            return;
+        }
         try {
             loadUnpacked();
             RocksDB.loadLibrary();
+            isLoaded = true;
         } catch (IOException | RuntimeException | LinkageError e) {
             throw new StorageFailure("cannot load RocksDB's native code: " + e.getMessage(), e);
         }
@@ -31,15 +43,42 @@ final class RocksLibrary {
     // what others run from, and end them.
     private static void loadUnpacked() throws IOException {
         var parent = System.getenv("ROCKSDB_SHAREDLIB_DIR");
+        var temporary = Path.of(parent == null ? System.getProperty("java.io.tmpdir") : parent);
+        var fallback = System.getProperty(FALLBACK);
         var directory =
-                parent == null
-                        ? Files.createTempDirectory("rocksdb")
-                        : Files.createTempDirectory(Path.of(parent), "rocksdb");
+                executableFolder(
+                        fallback == null
+                                ? List.of(temporary)
+                                : List.of(temporary, Path.of(fallback)));
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } finally {
             deleteAll(directory);
         }
+    }
+
+    /// Makes a folder in the first of `parents` from which code may be run.
+    static Path executableFolder(List<Path> parents) throws IOException {
+        var causes = new ArrayList<String>();
+        for (var parent : parents) {
+            try {
+                var folder = Files.createTempDirectory(parent, "rocksdb");
+                var probe = Files.createFile(folder.resolve("probe"));
+                boolean isExecutable =
+                        probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+                Files.delete(probe);
+                if (isExecutable) {
+                    return folder;
+                }
+                Files.delete(folder);
+                causes.add(parent + " is mounted noexec");
+            } catch (IOException e) {
+                causes.add(parent + " cannot be written (" + e + ")");
+            }
+        }
+        throw new IOException(
+                String.join(", and ", causes)
+                        + ": name a folder that allows executables in ROCKSDB_SHAREDLIB_DIR");
     }
 
     private static void deleteAll(Path directory) {

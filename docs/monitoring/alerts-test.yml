@@ -1,0 +1,41 @@
+# promtool test rules alerts-test.yml
+rule_files: [alerts.yml]
+tests:
+  - name: one node of three is down
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mainstay", instance="a"}', values: 0+0x10}
+      - {series: 'up{job="mainstay", instance="b"}', values: 1x10}
+      - {series: 'up{job="mainstay", instance="c"}', values: 1x10}
+      - {series: 'mainstay_has_leader{job="mainstay", instance="b"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="MainstayNodeDown"}', value: 1}]
+  - name: the majority is lost
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mainstay", instance="a"}', values: 0+0x10}
+      - {series: 'up{job="mainstay", instance="b"}', values: 1x10}
+      - {series: 'mainstay_has_leader{job="mainstay", instance="b"}', values: 0+0x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 5m
+        exp_samples: [{labels: '{alertname="MainstayNoLeader"}', value: 1}]
+  - name: all nodes of one of two clusters are dead
+    interval: 1m
+    input_series:
+      - {series: 'up{job="mainstay", instance="a"}', values: 1 0+0x10}
+      - {series: 'mainstay_has_leader{job="mainstay", instance="a"}', values: 1 stale}
+      - {series: 'up{job="mainstay-2", instance="b"}', values: 1x10}
+      - {series: 'mainstay_has_leader{job="mainstay-2", instance="b"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="MainstayAllNodesDown", job="mainstay"}', value: 1}]
+  - name: there is no series at all
+    interval: 1m
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 3m
+        exp_samples: [{labels: '{alertname="MainstayNotMonitored"}', value: 1}]

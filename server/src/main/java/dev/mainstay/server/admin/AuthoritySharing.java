@@ -1,0 +1,135 @@
+package dev.mainstay.server.admin;
+
+import com.google.protobuf.BoolValue;
+import com.google.protobuf.Struct;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.security.Audit;
+import dev.mainstay.server.security.AuthorityKeys;
+import dev.mainstay.server.security.Tls;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives every member the keys of the cluster's own authority, so that any survivor can let a new
+/// host in.
+///
+/// The keys stay out of the log, and so out of backups. Nobody can ask for them: a member that has
+/// them offers them by TLS to the addresses in the membership. So a removed member, whose
+/// certificate may still be valid, does not get the keys of a new authority.
+public final class AuthoritySharing {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AuthoritySharing.class);
+    private static final String NAME = "mainstay.peer.Authority";
+    private static final long ANSWER_SECONDS = 5;
+
+    /// The request has the authority's certificates, and its keys once the answer was true.
+    private static final MethodDescriptor<Struct, BoolValue> OFFER =
+            MethodDescriptor.<Struct, BoolValue>newBuilder()
+                    .setType(MethodDescriptor.MethodType.UNARY)
+                    .setFullMethodName(MethodDescriptor.generateFullMethodName(NAME, "Offer"))
+                    .setRequestMarshaller(ProtoUtils.marshaller(Struct.getDefaultInstance()))
+                    .setResponseMarshaller(ProtoUtils.marshaller(BoolValue.getDefaultInstance()))
+                    .build();
+
+    private final AuthorityKeys keys;
+    private final Tls tls;
+    private final AtomicBoolean isOffering = new AtomicBoolean();
+
+    public AuthoritySharing(AuthorityKeys keys, Tls tls) {
+        this.keys = keys;
+        this.tls = tls;
+    }
+
+    /// To be called now and then, by a thread that may block.
+    ///
+    /// @param channels must use TLS
+    public void offer(Gateway gateway, Function<Member, Channel> channels) {
+        if (!keys.areHere() || !isOffering.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            for (var member : gateway.membership().members()) {
+                if (!member.id().equals(gateway.standing().self())) {
+                    offer(member, channels.apply(member));
+                }
+            }
+        } finally {
+            isOffering.set(false);
+        }
+    }
+
+    private void offer(Member member, Channel channel) {
+        try {
+            if (send(channel, Map.of(AuthorityKeys.CERTIFICATES, keys.certificates()))) {
+                var _ = send(channel, keys.read());
+                Audit.change(null, "this node's folder", "ShareAuthority " + member.id().name());
+            }
+        } catch (IOException | StatusRuntimeException e) {
+            // The member is down, or runs an earlier build.
+            LOG.debug("{} is offered the authority later: {}", member.id(), e.getMessage());
+        }
+    }
+
+    private static boolean send(Channel channel, Map<String, String> files) {
+        var options = CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS);
+        return ClientCalls.blockingUnaryCall(channel, OFFER, options, JoinService.struct(files))
+                .getValue();
+    }
+
+    /// Callers need a member's certificate also while a cluster changes over to TLS.
+    public ServerServiceDefinition definition() {
+        var handler =
+                ServerCalls.<Struct, BoolValue>asyncUnaryCall(
+                        (offer, answer) -> Thread.startVirtualThread(() -> answer(offer, answer)));
+        return ServerServiceDefinition.builder(NAME)
+                .addMethod(
+                        OFFER,
+                        (call, headers) -> {
+                            var shown =
+                                    Tls.shown(
+                                            call.getAttributes()
+                                                    .get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+                            if (shown != null && tls.isMember(shown)) {
+                                return handler.startCall(call, headers);
+                            }
+                            call.close(Status.UNAUTHENTICATED, new Metadata());
+                            return new ServerCall.Listener<>() {};
+                        })
+                .build();
+    }
+
+    private synchronized void answer(Struct offer, StreamObserver<BoolValue> answer) {
+        try {
+            var files = JoinService.fields(offer);
+            boolean isWanted = keys.wants(files.getOrDefault(AuthorityKeys.CERTIFICATES, ""));
+            if (isWanted && files.size() > 1) {
+                keys.write(files);
+                tls.look();
+                LOG.info("has the keys of the cluster's authority now");
+            }
+            answer.onNext(BoolValue.of(isWanted));
+            answer.onCompleted();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("the keys of the cluster's authority were not stored: {}", e.toString());
+            answer.onError(Status.INTERNAL.asException());
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package dev.mainstay.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.server.admin.JoinService;
+import dev.mainstay.server.cli.Await;
+import dev.mainstay.server.cli.Cli;
+import dev.mainstay.server.cli.FakeNode;
+import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.JoinToken;
+import dev.mainstay.server.security.OwnAuthority;
+import io.grpc.Grpc;
+import io.grpc.TlsChannelCredentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A cluster with its own authority loses the host that began it, and later its majority.
+class LostHostTest {
+
+    @TempDir private Path folder;
+
+    private static int run(String... arguments) {
+        return Cli.run(arguments, new FakeNode());
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void anySurvivor_letsANewHostIn_andGivesABackupWithoutAMajority() throws Exception {
+        var ours = new OwnAuthority(folder.resolve("n0"));
+        var first = InProcessNode.configure(folder, "n0").with(ours.first());
+        var second =
+                InProcessNode.configure(folder, "n1", "node.directory = n0/n1")
+                        .with(ours.member("n1"));
+        var third =
+                InProcessNode.configure(folder, "n2", "node.directory = n0/n2")
+                        .with(ours.member("n2"));
+        var nodes = new ArrayList<>(InProcessNode.found(first, second, third));
+        try {
+            second.sql("ALTER ROLE postgres PASSWORD 'super'");
+            var keys = Authority.open(second.config().directory()).keys();
+            Await.until(keys::areHere);
+            assertThat(mode(keys.folder().resolve("ca.key"))).isEqualTo("rw-------");
+
+            nodes.removeFirst().close();
+            Await.until(() -> run("status", "--config", second.file().toString()) == 3);
+            var command = second.sql("SELECT ha.replace_member('n0')");
+            join(second, command.substring(command.indexOf("--token ") + "--token ".length()));
+
+            nodes.removeLast().close();
+            Await.until(() -> run("status", "--config", second.file().toString()) == 1);
+            var backup = folder.resolve("all.bak");
+            assertThat(
+                            run(
+                                    "backup",
+                                    "--endpoints",
+                                    second.address(),
+                                    "--user",
+                                    "postgres:super",
+                                    backup.toString()))
+                    .isZero();
+            assertThat(mode(backup)).isEqualTo("rw-------");
+        } finally {
+            nodes.forEach(Node::close);
+        }
+    }
+
+    private static void join(InProcessNode at, String text) throws IOException {
+        var token = JoinToken.parse(text);
+        var credentials =
+                TlsChannelCredentials.newBuilder()
+                        .keyManager(token.keys())
+                        .trustManager(token.trust());
+        var channel = Grpc.newChannelBuilder(at.address(), credentials.build()).build();
+        try {
+            assertThat(JoinService.ask(channel, "n0", "127.0.0.1", Authority.newKeys().getPublic()))
+                    .containsKey("node.crt");
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    @Test
+    void aMember_wantsItsAuthoritysKeys_andASuccessors_butNoOlderOrForeignOnes()
+            throws IOException {
+        var ours = new OwnAuthority(folder.resolve("n0"));
+        var _ = ours.member("n1");
+        var member = Authority.open(folder.resolve("n0/n1")).keys();
+        var first = ours.authority().keys();
+        var old = first.certificates();
+
+        assertThat(member.wants(old)).isTrue();
+        member.write(first.read());
+        assertThat(member.wants(old)).isFalse();
+
+        var _ = Authority.found(folder.resolve("n0"));
+        assertThat(member.wants(first.certificates())).isTrue();
+        assertThat(first.wants(old)).isFalse();
+        assertThat(member.wants(Authority.found(folder.resolve("other")).keys().certificates()))
+                .isFalse();
+    }
+}
