@@ -2,6 +2,7 @@ package dev.mainstay.sql;
 
 import dev.mainstay.sql.ast.SessionStmt.VacuumRelation;
 import dev.mainstay.sql.ast.SessionStmt.VacuumStmt;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
@@ -12,14 +13,18 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.session.TableActivity;
+import dev.mainstay.sql.function.session.TableActivity.Event;
 import dev.mainstay.sql.function.session.TableActivity.Kind;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.plan.TableSample;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.type.Identifiers;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.function.Function;
 
@@ -27,6 +32,8 @@ import java.util.function.Function;
 final class AnalyzeTables {
 
     private static final Plan.Cost NO_COST = new Plan.Cost(0, 0, 0, 0);
+
+    private static final List<String> OFF = List.of("off", "false", "0");
 
     private final Database database;
     private final Work work;
@@ -44,7 +51,9 @@ final class AnalyzeTables {
     void run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
         boolean isWanted = !statement.isVacuumcmd();
         for (var option : statement.options()) {
-            isWanted |= option.defname().equals("analyze") && !"off".equals(option.text());
+            isWanted |=
+                    option.defname().equals("analyze")
+                            && !OFF.contains(String.valueOf(option.text()));
         }
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
         var tables = new ArrayList<Relation>();
@@ -56,6 +65,12 @@ final class AnalyzeTables {
             }
         }
         for (var named : statement.rels()) {
+            if (isIndex(named.relation())) {
+                skip(
+                        named.relation().relname(),
+                        "cannot " + what + " non-tables or special system tables");
+                continue;
+            }
             var relation = find.apply(named);
             checkColumns(relation, named.vaCols());
             if (!isOwn(relation, what)) {
@@ -67,18 +82,27 @@ final class AnalyzeTables {
                 warn(relation, what);
             }
         }
+        var activity = work.env().service(TableActivity.class);
+        if (statement.isVacuumcmd()) {
+            tables.forEach(table -> activity.note(table.oid(), Event.VACUUM));
+        }
+        // A materialized view without data cannot be read, and has nothing to tell.
+        tables.removeIf(table -> !table.isPopulated());
         if (isWanted) {
             var transaction = work.transaction();
             var before = work.catalog().snapshot(transaction);
             var editor = new CatalogEditor(database, transaction, work.catalog(), before);
-            var activity = work.env().service(TableActivity.class);
             for (var table : tables) {
-                long scans = activity.count(table.oid(), Kind.SCANS);
+                var own = new EnumMap<Kind, Long>(Kind.class);
+                for (var kind : List.of(Kind.SCANS, Kind.READ)) {
+                    own.put(kind, activity.count(table.oid(), kind));
+                }
                 editor.put(statistics(table));
-                // Its own are no sign that an index is missing.
-                activity.count(
-                        table.oid(), Kind.SCANS, scans - activity.count(table.oid(), Kind.SCANS));
-                activity.count(table.oid(), Kind.ANALYZED, 1);
+                // The scans of ANALYZE are no sign that an index is missing.
+                own.forEach((kind, count) ->
+                        activity.count(
+                                table.oid(), kind, count - activity.count(table.oid(), kind)));
+                activity.note(table.oid(), Event.ANALYZE);
             }
             transaction.nextCommand();
         }
@@ -94,19 +118,33 @@ final class AnalyzeTables {
             return true;
         }
         var who = relation.namespace() == BuiltIn.PG_CATALOG ? "superuser" : "table";
-        skip(relation, "only " + who + " or database owner can " + what + " it");
+        skip(relation.name(), "only " + who + " or database owner can " + what + " it");
         return false;
     }
 
     private void warn(Relation relation, String what) {
-        if (relation.oid() >= CatalogKeys.FIRST_OID) {
-            skip(relation, "cannot " + what + " non-tables or special system tables");
+        if (relation.kind() != 'r') {
+            skip(relation.name(), "cannot " + what + " non-tables or special system tables");
         }
     }
 
-    private void skip(Relation relation, String why) {
-        var message = "skipping \"" + relation.name() + "\" --- " + why;
-        work.env().tell(Notice.warning(SqlState.WARNING, message));
+    private boolean isIndex(RangeVar name) {
+        var text = name.schemaname() == null ? "" : Identifiers.quote(name.schemaname()) + ".";
+        try {
+            long oid =
+                    work.env()
+                            .formats()
+                            .names()
+                            .oid(Oids.REGCLASS, text + Identifiers.quote(name.relname()));
+            return work.env().catalog().tableOfIndex((int) oid) != null;
+        } catch (SqlException _) {
+            // The search for a table says what is wrong with the name.
+            return false;
+        }
+    }
+
+    private void skip(String name, String why) {
+        work.env().tell(Notice.warning(SqlState.WARNING, "skipping \"" + name + "\" --- " + why));
     }
 
     private static void checkColumns(Relation relation, List<String> columns) {

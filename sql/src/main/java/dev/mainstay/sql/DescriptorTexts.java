@@ -11,6 +11,8 @@ import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.deparse.Descriptions;
 import dev.mainstay.sql.deparse.Layout;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.catalog.ObjectWords;
 import dev.mainstay.sql.function.catalog.StoredTexts;
@@ -20,6 +22,8 @@ import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Shows users the SQL of descriptors, with names as their search path needs them. Belongs to one
@@ -28,6 +32,9 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
 
     private static final String RETURN = "RETURN ";
     private static final String SELECT = "SELECT ";
+
+    private static final String NO_NODE = "<>";
+    private static final Pattern QUERY = Pattern.compile("[\\s(]*(SELECT|WITH|VALUES|RETURN)\\b");
 
     private final Env env;
 
@@ -50,6 +57,48 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
     @Override
     public String expression(String sql, @Nullable Relation relation, boolean isPretty) {
         return deparser(isPretty).expression(read(sql, relation), relation);
+    }
+
+    @Override
+    public String nodeTree(String sql, @Nullable Relation relation, boolean isPretty) {
+        if (sql.equals(NO_NODE)) {
+            return "";
+        }
+        if (sql.isEmpty() || QUERY.matcher(sql).lookingAt()) {
+            throw notShown("input is a query, not an expression");
+        }
+        try {
+            // Defaults of parameters and expressions of an index are lists.
+            var list = (Expr.Row) read("ROW(" + sql + ")", relation);
+            return list.fields().stream()
+                    .map(field -> deparser(isPretty).expression(field, relation))
+                    .collect(Collectors.joining(", "));
+        } catch (SqlException e) {
+            return switch (e.state()) {
+                case UNDEFINED_COLUMN -> domainCheck(sql, isPretty);
+                case UNDEFINED_TABLE ->
+                        throw notShown("expression contains variables of more than one relation");
+                default -> throw e;
+            };
+        }
+    }
+
+    /// Only a check of a domain may name something, VALUE, that is no column of the relation.
+    private String domainCheck(String sql, boolean isPretty) {
+        for (var object : env.catalog().objects()) {
+            if (object instanceof UserType domain) {
+                for (var check : domain.checks()) {
+                    if (check.expression().equals(sql)) {
+                        return check(domain, check, isPretty);
+                    }
+                }
+            }
+        }
+        throw notShown("expression contains variables");
+    }
+
+    private static SqlException notShown(String message) {
+        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
     }
 
     @Override

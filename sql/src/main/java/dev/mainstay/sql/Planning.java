@@ -41,7 +41,7 @@ final class Planning implements PlanContext {
         var sizes = TableSizes.of(env);
         return sizes == null
                 ? analyzed
-                : new SizedStatistics(analyzed, catalog(), table -> sizes.size(table).bytes());
+                : new SizedStatistics(analyzed, catalog(), table -> sizes.roughBytes(table));
     }
 
     @Override

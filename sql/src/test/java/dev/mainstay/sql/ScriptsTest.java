@@ -19,6 +19,7 @@ class ScriptsTest {
     @ValueSource(
             strings = {
                 "alterations",
+                "catalogs",
                 "completion",
                 "cursors",
                 "functions",

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -38,19 +40,31 @@ class PostgresComparisonTest {
 
     @Test
     void mainstayAnswersSql_asPostgresDoes() throws IOException {
+        compare(Set.of("ddl.sql", "migration.sql")::contains);
+    }
+
+    @Test
+    @Tag("long")
+    void afterEveryScript_catalogsCanBeRead_andTheDumpRestores() throws IOException {
+        compare(_ -> true);
+    }
+
+    /// @param isChecked whether [CatalogChecks] run after the file of this name
+    private static void compare(Predicate<String> isChecked) throws IOException {
         var running = Integer.getInteger("sql.port");
         try (var postgres = PostgresServers.start(0, "fsync=off")) {
             if (running != null) {
-                assertThat(differences(postgres.port(0), running)).isEmpty();
+                assertThat(differences(postgres.port(0), running, isChecked)).isEmpty();
                 return;
             }
             try (var mainstay = MainstayCluster.start(1)) {
-                assertThat(differences(postgres.port(0), mainstay.sqlPort(0))).isEmpty();
+                assertThat(differences(postgres.port(0), mainstay.sqlPort(0), isChecked)).isEmpty();
             }
         }
     }
 
-    private static List<String> differences(int expected, int tested) throws IOException {
+    private static List<String> differences(int expected, int tested, Predicate<String> isChecked)
+            throws IOException {
         var found = new ArrayList<String>();
         var accepted = Files.readAllLines(FILES.resolve("accepted.txt"));
         int count = 0;
@@ -71,6 +85,14 @@ class PostgresComparisonTest {
                                 "%n%s: %s%n--- PostgreSQL%n%s--- Mainstay%n%s"
                                         .formatted(file.getFileName(), statement, left, right));
                     }
+                }
+                if (isChecked.test(file.getFileName().toString())) {
+                    var checks = new CatalogChecks(expected, tested);
+                    other.run("rollback");
+                    other.run("reset session authorization");
+                    checks.selectAll(other).forEach(fault -> found.add(file + ": " + fault));
+                    other.run("discard all");
+                    checks.dumpAndRestore().forEach(fault -> found.add(file + ": " + fault));
                 }
             }
         }

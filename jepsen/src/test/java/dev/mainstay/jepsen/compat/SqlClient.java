@@ -93,6 +93,17 @@ public final class SqlClient implements AutoCloseable {
         return read();
     }
 
+    /// Sends one statement by the extended protocol, and asks for all values in binary.
+    Answer runBinary(String statement) throws IOException {
+        send('P', text("\0" + statement + "\0\0"));
+        // No names, no parameter formats, no parameters, and one result format: 1.
+        send('B', new byte[] {0, 0, 0, 0, 0, 0, 0, 1, 0, 1});
+        send('E', new byte[5]);
+        send('S', new byte[0]);
+        out.flush();
+        return read();
+    }
+
     private void send(char kind, byte[] body) throws IOException {
         out.writeByte(kind);
         out.writeInt(body.length + 4);

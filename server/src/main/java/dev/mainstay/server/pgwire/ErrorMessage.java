@@ -46,6 +46,7 @@ final class ErrorMessage {
         field(out, 'c', fields.column(), encoding);
         field(out, 'd', fields.dataType(), encoding);
         field(out, 'n', fields.constraint(), encoding);
+        field(out, 'R', ErrorRoutines.of(error), encoding);
         out.put(0);
         out.finish();
     }

@@ -3,6 +3,8 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.query.Expr;
+import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,9 @@ final class Analysis {
     final CommonType commonType;
     final Operations operations;
     final FunctionLookup functions;
+
+    /// What each reference to a whole row of type record is made of, for casts to a named type.
+    final IdentityHashMap<Expr, NamespaceItem> wholeRows = new IdentityHashMap<>();
 
     /// What CALL calls; all other calls mean functions.
     @Nullable FuncCall procedureCall;

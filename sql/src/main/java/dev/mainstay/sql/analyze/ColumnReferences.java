@@ -133,9 +133,18 @@ final class ColumnReferences {
             if (type != Oids.RECORD && !scope.analysis.types.isComposite(type)) {
                 return new Expr.Var(item.entry(), 1, type, -1, levelsUp, location);
             }
-            return new Expr.Var(item.entry(), 0, type, -1, levelsUp, location);
+            return rowVariable(scope, item, type, levelsUp, location);
         }
-        return new Expr.Var(item.entry(), 0, rowType(scope, range), -1, levelsUp, location);
+        return rowVariable(scope, item, rowType(scope, range), levelsUp, location);
+    }
+
+    private static Expr rowVariable(
+            Scope scope, NamespaceItem item, int type, int levelsUp, int location) {
+        var row = new Expr.Var(item.entry(), 0, type, -1, levelsUp, location);
+        if (type == Oids.RECORD) {
+            scope.analysis.wholeRows.put(row, item);
+        }
+        return row;
     }
 
     private static int rowType(Scope scope, RangeEntry range) {

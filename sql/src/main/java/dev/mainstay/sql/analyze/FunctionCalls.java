@@ -93,6 +93,12 @@ final class FunctionCalls {
                 arguments.add(Expressions.analyze(scope, value));
             } else {
                 var value = Expressions.analyze(scope, argument);
+                if (value instanceof Expr.Param
+                        && value.type() == Oids.VOID
+                        && !call.aggWithinGroup()) {
+                    // JDBC sends the OUT parameters of {? = call f(?)} as arguments of type void.
+                    continue;
+                }
                 if (!names.isEmpty()) {
                     throw new SqlException(
                                     SqlState.SYNTAX_ERROR,

@@ -170,7 +170,8 @@ final class Inserts {
         scope.query.from.add(new FromItem.Entry(item.entry()));
         var row = new ArrayList<Expr>();
         int column = 0;
-        for (var target : query.targets) {
+        for (int i = 0; i < query.targets.size(); i++) {
+            var target = query.targets.get(i);
             if (!target.isJunk()) {
                 var expression = target.expression();
                 // Literals are taken as such, so that they can become what the column is.
@@ -183,6 +184,11 @@ final class Inserts {
                                 ? expression
                                 : Names.variable(
                                         item.columns().get(column), 0, Places.of(expression)));
+                if (isLiteral && expression instanceof Expr.Param) {
+                    // Nobody reads this column of the subquery; it must not make the parameter
+                    // text.
+                    query.targets.set(i, target.with(new Expr.Const(Oids.TEXT, -1, null, 0)));
+                }
                 column++;
             }
         }

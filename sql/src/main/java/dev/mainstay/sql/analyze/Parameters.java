@@ -48,6 +48,16 @@ final class Parameters {
         }
     }
 
+    /// Lets the statement decide the type of a parameter that the client declared as void.
+    void forgetVoid(int number) {
+        if (types != null
+                && number >= 1
+                && number <= types.size()
+                && types.get(number - 1) == Oids.VOID) {
+            types.set(number - 1, Oids.UNKNOWN);
+        }
+    }
+
     Expr reference(int number, int location) {
         if (types == null || number <= 0 || number > MAX_NUMBER) {
             throw new SqlException(SqlState.UNDEFINED_PARAMETER, "there is no parameter $" + number)

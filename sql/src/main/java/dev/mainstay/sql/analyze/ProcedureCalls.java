@@ -15,6 +15,7 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// CALL: a query of the single row that the procedure's OUT parameters make, or of a row without
@@ -25,8 +26,14 @@ final class ProcedureCalls {
 
     static Query analyze(Scope scope, CallStmt statement) {
         var written = statement.funccall();
+        for (var argument : written.args()) {
+            // JDBC declares OUT parameters as void, for procedures as for functions.
+            if (valueOf(argument) instanceof Expression.ParamRef parameter) {
+                scope.analysis.parameters.forgetVoid(parameter.number());
+            }
+        }
         var procedure = withOutputs(scope, written);
-        var call = procedure == null ? written : withoutOutputs(written, procedure);
+        var call = procedure == null ? written : withoutOutputs(scope, written, procedure);
         scope.analysis.procedureCall = call;
         boolean hasOutputs = hasOutputs(scope, written);
         var all = new ColumnRef(List.of(), true, written.location());
@@ -68,33 +75,69 @@ final class ProcedureCalls {
                 .anyMatch(parameter -> parameter.mode() == 'o' || parameter.mode() == 'b');
     }
 
-    /// The procedure that takes this many arguments, if some of them only stand for OUT parameters.
+    private static Expression valueOf(Expression argument) {
+        return argument instanceof Expression.NamedArgExpr named ? named.arg() : argument;
+    }
+
+    /// The procedure that takes these arguments, if some of them only stand for OUT parameters.
     private static @Nullable Routine withOutputs(Scope scope, FuncCall call) {
-        for (var routine : scope.analysis.catalog.routines(call.funcname().getLast())) {
-            boolean isMeant =
-                    routine.kind() == 'p'
-                            && takes(routine.parameters(), call.args().size())
-                            && routine.parameters().stream().anyMatch(p -> p.mode() == 'o');
-            if (isMeant) {
-                return routine;
+        var catalog = scope.analysis.catalog;
+        var name = call.funcname();
+        var schemas = scope.analysis.searchPath;
+        if (name.size() > 1) {
+            var schema = catalog.namespace(name.get(name.size() - 2));
+            schemas = schema == null ? List.of() : List.of(schema.oid());
+        }
+        for (int schema : schemas) {
+            for (var routine : catalog.routines(name.getLast())) {
+                if (routine.kind() == 'p'
+                        && routine.namespace() == schema
+                        && routine.parameters().stream().anyMatch(p -> p.mode() == 'o')
+                        && takes(routine, call.args())) {
+                    return routine;
+                }
             }
         }
         return null;
     }
 
-    private static boolean takes(List<Routine.Parameter> parameters, int arguments) {
-        return parameters.size() == arguments
-                || (parameters.size() < arguments
-                        && !parameters.isEmpty()
-                        && parameters.getLast().mode() == 'v');
+    /// Whether each argument has a parameter, and each parameter an argument or a default.
+    private static boolean takes(Routine procedure, List<Expression> arguments) {
+        var isGiven = new boolean[procedure.parameters().size()];
+        for (int i = 0; i < arguments.size(); i++) {
+            int place = placeOf(procedure, arguments, i);
+            if (place < 0) {
+                return false;
+            }
+            isGiven[place] = true;
+        }
+        return IntStream.range(0, isGiven.length)
+                .allMatch(i -> isGiven[i] || procedure.parameters().get(i).defaultText() != null);
     }
 
-    private static FuncCall withoutOutputs(FuncCall call, Routine procedure) {
+    /// The index of the parameter that an argument is for, or -1.
+    private static int placeOf(Routine procedure, List<Expression> arguments, int index) {
+        var parameters = procedure.parameters();
+        if (arguments.get(index) instanceof Expression.NamedArgExpr named) {
+            return parameters.stream().map(Routine.Parameter::name).toList().indexOf(named.name());
+        }
+        if (index < parameters.size()) {
+            return index;
+        }
+        return parameters.getLast().mode() == 'v' ? parameters.size() - 1 : -1;
+    }
+
+    private static FuncCall withoutOutputs(Scope scope, FuncCall call, Routine procedure) {
         var arguments = new ArrayList<Expression>();
         for (int i = 0; i < call.args().size(); i++) {
-            boolean isVariadic = i >= procedure.parameters().size();
-            if (isVariadic || procedure.parameters().get(i).isInput()) {
-                arguments.add(call.args().get(i));
+            var argument = call.args().get(i);
+            var parameter = procedure.parameters().get(placeOf(procedure, call.args(), i));
+            if (parameter.isInput()) {
+                arguments.add(argument);
+            } else if (valueOf(argument) instanceof Expression.ParamRef unread) {
+                // The client binds it all the same, so it needs a type.
+                scope.analysis.coercions.toTarget(
+                        Expressions.analyze(scope, unread), parameter.type(), -1, Manner.IMPLICIT);
             }
         }
         return new FuncCall(

@@ -5,8 +5,10 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// ROW(…) as a value of a named composite type, field by field.
+/// ROW(…), or the row of a subquery, join or function, as a value of a named composite type, field
+/// by field.
 final class RowCoercion {
 
     private RowCoercion() {}
@@ -14,7 +16,8 @@ final class RowCoercion {
     static Expr toComposite(Analysis analysis, Expr row, int target, Manner manner) {
         var coercions = analysis.coercions;
         var types = analysis.types;
-        if (!(row instanceof Expr.Row(_, var fields, _, int location))) {
+        var fields = fields(analysis, row);
+        if (fields == null) {
             throw coercions.cannotCast(Oids.RECORD, target).at(manner.place(row));
         }
         int base = types.base(target);
@@ -56,10 +59,26 @@ final class RowCoercion {
         if (next != fields.size()) {
             throw mismatch(analysis, target, row, manner, "Input has too many columns.");
         }
-        Expr result = new Expr.Row(base, List.copyOf(converted), names, location);
+        Expr result = new Expr.Row(base, List.copyOf(converted), names, Places.of(row));
         return base == target
                 ? result
                 : new Expr.CoerceToDomain(result, target, -1, manner.form(), manner.location());
+    }
+
+    /// Null for a record whose fields are known only when it has a value.
+    private static @Nullable List<Expr> fields(Analysis analysis, Expr row) {
+        if (row instanceof Expr.Row written) {
+            return written.fields();
+        }
+        var item = analysis.wholeRows.get(row);
+        if (item == null || !(row instanceof Expr.Var variable)) {
+            return null;
+        }
+        var fields = new ArrayList<Expr>();
+        for (var column : item.columns()) {
+            fields.add(Names.variable(column, variable.levelsUp(), variable.location()));
+        }
+        return fields;
     }
 
     private static SqlException mismatch(

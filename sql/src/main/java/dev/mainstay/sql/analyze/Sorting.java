@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.DefaultOrders;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 
 /// How one item of an ORDER BY sorts: by which operators, and where nulls go.
 record Sorting(int operator, int equality, boolean isDescending, boolean areNullsFirst) {
@@ -34,9 +35,8 @@ record Sorting(int operator, int equality, boolean isDescending, boolean areNull
 
     private static Sorting using(Analysis analysis, SortBy item, Expr key, int location) {
         var operator = analysis.operations.binary(item.useOp(), key.type(), key.type(), location);
-        var order = DefaultOrders.of(operator.left());
-        boolean isLess = order != null && order.less() == operator.oid();
-        if (order == null || (!isLess && order.greater() != operator.oid())) {
+        var order = DefaultOrders.ofOperator(operator.oid());
+        if (order == null) {
             throw new SqlException(
                             SqlState.WRONG_OBJECT_TYPE,
                             "operator "
@@ -47,6 +47,12 @@ record Sorting(int operator, int equality, boolean isDescending, boolean areNull
                                     + " families.")
                     .at(location);
         }
+        // Rows are sorted by their type's own order. The pattern operators agree with it, since
+        // text sorts by code points; *< follows PostgreSQL's bytes on disk.
+        if (operator.left() == Oids.RECORD && !order.equals(DefaultOrders.of(Oids.RECORD))) {
+            throw SqlException.unsupported("sorting rows by their binary image").at(location);
+        }
+        boolean isLess = order.less() == operator.oid();
         return new Sorting(operator.oid(), order.equal(), !isLess, areNullsFirst(item, !isLess));
     }
 }

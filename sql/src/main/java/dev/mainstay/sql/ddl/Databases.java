@@ -49,6 +49,7 @@ final class Databases {
             }
             texts.add(constant.val().text());
         }
-        return String.join(", ", texts);
+        var setting = SettingList.find(name);
+        return setting == null ? String.join(", ", texts) : setting.join(texts);
     }
 }

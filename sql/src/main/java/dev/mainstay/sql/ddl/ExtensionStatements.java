@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// CREATE EXTENSION: its functions can be called from then on.
 final class ExtensionStatements {
 
-    /// There from the start.
-    private static final String LANGUAGE = "plpgsql";
-
     private final Ddl ddl;
 
     ExtensionStatements(Ddl ddl) {
@@ -23,7 +20,7 @@ final class ExtensionStatements {
 
     void create(CreateExtensionStmt statement) {
         var name = statement.extname();
-        if (name.equals(LANGUAGE) || find(name) != null) {
+        if (find(name) != null) {
             var message = "extension \"" + name + "\" already exists";
             if (!statement.ifNotExists()) {
                 throw new SqlException(SqlState.DUPLICATE_OBJECT, message);
@@ -52,12 +49,10 @@ final class ExtensionStatements {
     }
 
     @Nullable Extension find(String name) {
-        for (var object : ddl.view().objects()) {
-            if (object instanceof Extension extension && extension.name().equals(name)) {
-                return extension;
-            }
-        }
-        return null;
+        return Extensions.installed(ddl.view()).stream()
+                .filter(extension -> extension.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     Extension get(String name) {
@@ -69,7 +64,7 @@ final class ExtensionStatements {
     }
 
     static void checkDroppable(String name) {
-        if (name.equals(LANGUAGE)) {
+        if (Extensions.PREINSTALLED.stream().anyMatch(extension -> extension.name().equals(name))) {
             throw new SqlException(
                     SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                     "cannot drop extension "

@@ -52,7 +52,8 @@ final class Rewording {
             }
         }
         for (var routine : ddl.view().routines()) {
-            if (!isOfViews && RoutineWords.concerns(routine)) {
+            if (RoutineWords.concerns(routine)
+                    && (!isOfViews || namesRowType(routine.references(), renamed))) {
                 routines.add(new RoutineWords(ddl, routine));
             }
         }
@@ -64,10 +65,27 @@ final class Rewording {
                                             || (reference.object() == renamed
                                                     && reference.catalog()
                                                             == BuiltIn.CLASS_RELATION));
-            if (isConcerned && (!isOfViews || relation.definition() != null)) {
+            if ((isConcerned && (!isOfViews || relation.definition() != null))
+                    || (relation.oid() != renamed
+                            && namesRowType(relation.references(), renamed))) {
                 texts.put(relation.oid(), read(relation));
             }
         }
+    }
+
+    /// A cast to a table's row type spells out the table's name, and a value for each column.
+    private boolean namesRowType(List<Relation.Reference> references, int table) {
+        for (var reference : references) {
+            var type =
+                    reference.catalog() == BuiltIn.CLASS_TYPE
+                            ? before.type(reference.object())
+                            : null;
+            var element = type != null && type.isArray() ? before.type(type.element()) : type;
+            if (element != null && table != 0 && element.relation() == table) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private Analyzer analyzer() {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.GroupClause;
@@ -50,7 +51,7 @@ final class ClauseText {
             var clause = clauses.get(i);
             out.add(i == 0 ? "" : ", ");
             item(out, query, clause.group(), isByNumber);
-            out.add(direction(clause.isDescending(), clause.areNullsFirst()));
+            out.add(direction(clause.operator(), clause.isDescending(), clause.areNullsFirst()));
         }
     }
 
@@ -59,11 +60,15 @@ final class ClauseText {
             var key = keys.get(i);
             out.add(i == 0 ? "" : ", ");
             item(out, key.expression());
-            out.add(direction(key.isDescending(), key.areNullsFirst()));
+            out.add(direction(key.operator(), key.isDescending(), key.areNullsFirst()));
         }
     }
 
-    private static String direction(boolean isDescending, boolean areNullsFirst) {
+    private static String direction(int operator, boolean isDescending, boolean areNullsFirst) {
+        var sign = Operators.of(operator);
+        if (sign != null && !sign.name().equals("<") && !sign.name().equals(">")) {
+            return " USING " + sign.name() + (areNullsFirst ? " NULLS FIRST" : " NULLS LAST");
+        }
         if (isDescending) {
             return areNullsFirst ? " DESC" : " DESC NULLS LAST";
         }

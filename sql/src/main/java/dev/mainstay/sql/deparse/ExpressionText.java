@@ -3,6 +3,7 @@ package dev.mainstay.sql.deparse;
 import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ final class ExpressionText {
                 }
             }
             case Expr.Row e -> {
-                row(out, e.fields());
+                row(out, presentFields(out, e));
                 if (e.type() != Oids.RECORD && (showsImplicit || out.layout.isExact())) {
                     out.add("::" + out.names.type(e.type(), -1));
                 }
@@ -105,6 +106,25 @@ final class ExpressionText {
         out.add(name);
         out.expressions(arguments, true);
         out.add(")");
+    }
+
+    /// A row of a named type has a field for each column that the type has now.
+    private static java.util.List<Expr> presentFields(SqlWriter out, Expr.Row row) {
+        var type = out.catalog().type(row.type());
+        var relation = type == null ? null : out.catalog().relation(type.relation());
+        if (relation == null) {
+            return row.fields();
+        }
+        var fields = new ArrayList<Expr>();
+        for (var column : relation.columns()) {
+            if (!column.isDropped()) {
+                fields.add(
+                        column.number() <= row.fields().size()
+                                ? row.fields().get(column.number() - 1)
+                                : new Expr.Const(column.type(), -1, null, 0));
+            }
+        }
+        return fields;
     }
 
     static void row(SqlWriter out, java.util.List<Expr> fields) {

@@ -12,7 +12,14 @@ public final class DefaultOrders {
     private static final int BTREE = 403;
     private static final int HASH = 405;
 
-    private static final Map<Integer, Order> BY_TYPE = load();
+    private static final Map<Integer, Order> BY_TYPE;
+    private static final Map<Integer, Order> BY_OPERATOR;
+
+    static {
+        var operators = operators();
+        BY_TYPE = byType(operators);
+        BY_OPERATOR = byOperator(operators);
+    }
 
     /// Operators' oids. A type that can only be compared for equality has 0 for the others.
     public record Order(int less, int equal, int greater) {}
@@ -23,7 +30,13 @@ public final class DefaultOrders {
         return BY_TYPE.get(type);
     }
 
-    private static Map<Integer, Order> load() {
+    /// The order of any btree family in which the operator is `<` or `>`; null if there is none.
+    public static @Nullable Order ofOperator(int operator) {
+        return BY_OPERATOR.get(operator);
+    }
+
+    /// The operators that compare two values of one type, by family, type and strategy.
+    private static Map<String, Integer> operators() {
         var operators = new HashMap<String, Integer>();
         for (var row : Seed.of("pg_amop").rows()) {
             if (row.text("amoplefttype").equals(row.text("amoprighttype"))) {
@@ -35,6 +48,31 @@ public final class DefaultOrders {
                         row.oid("amopopr"));
             }
         }
+        return operators;
+    }
+
+    private static Order btree(Map<String, Integer> operators, Seed.Row operatorClass) {
+        int family = operatorClass.oid("opcfamily");
+        int type = operatorClass.oid("opcintype");
+        return new Order(
+                operators.getOrDefault(key(family, type, 1), 0),
+                operators.getOrDefault(key(family, type, 3), 0),
+                operators.getOrDefault(key(family, type, 5), 0));
+    }
+
+    private static Map<Integer, Order> byOperator(Map<String, Integer> operators) {
+        var orders = new HashMap<Integer, Order>();
+        for (var row : Seed.of("pg_opclass").rows()) {
+            if (row.oid("opcmethod") == BTREE) {
+                var order = btree(operators, row);
+                orders.put(order.less(), order);
+                orders.put(order.greater(), order);
+            }
+        }
+        return Map.copyOf(orders);
+    }
+
+    private static Map<Integer, Order> byType(Map<String, Integer> operators) {
         var orders = new HashMap<Integer, Order>();
         for (var row : Seed.of("pg_opclass").rows()) {
             int method = row.oid("opcmethod");
@@ -44,12 +82,7 @@ public final class DefaultOrders {
             int family = row.oid("opcfamily");
             int type = row.oid("opcintype");
             if (method == BTREE) {
-                orders.put(
-                        type,
-                        new Order(
-                                operators.getOrDefault(key(family, type, 1), 0),
-                                operators.getOrDefault(key(family, type, 3), 0),
-                                operators.getOrDefault(key(family, type, 5), 0)));
+                orders.put(type, btree(operators, row));
             } else {
                 int equal = operators.getOrDefault(key(family, type, 1), 0);
                 orders.putIfAbsent(type, new Order(0, equal, 0));

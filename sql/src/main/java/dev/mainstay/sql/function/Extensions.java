@@ -2,7 +2,9 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.seed.Seed;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,16 @@ public final class Extensions {
                             "1.10",
                             "track execution statistics of all SQL statements executed"));
 
+    /// What Mainstay adds to PostgreSQL's catalog, told as an extension so that dumps leave it out.
+    public static final Extension OWN =
+            new Extension(13_310, "mainstay", BuiltIn.HA, BuiltIn.SUPERUSER, "1.0");
+
+    /// The extensions that are there from the start, and cannot be dropped.
+    public static final List<Extension> PREINSTALLED =
+            List.of(
+                    new Extension(13_559, "plpgsql", BuiltIn.PG_CATALOG, BuiltIn.SUPERUSER, "1.0"),
+                    OWN);
+
     private static final Map<Integer, Available> BY_FUNCTION = new HashMap<>();
 
     static {
@@ -42,8 +54,29 @@ public final class Extensions {
 
     private Extensions() {}
 
+    /// All that `pg_available_extensions` lists, the preinstalled ones included.
     public static List<Available> all() {
-        return ALL;
+        var all = new ArrayList<>(ALL);
+        for (var extension : PREINSTALLED) {
+            var comment =
+                    extension.equals(OWN)
+                            ? "the cluster, in the schema ha"
+                            : "PL/pgSQL procedural language";
+            all.add(new Available(extension.oid(), extension.name(), extension.version(), comment));
+        }
+        return all;
+    }
+
+    /// All that `pg_extension` lists.
+    public static List<Extension> installed(CatalogView catalog) {
+        var installed = new ArrayList<>(PREINSTALLED);
+        for (var available : ALL) {
+            var extension = catalog.extension(available.oid());
+            if (extension != null) {
+                installed.add(extension);
+            }
+        }
+        return installed;
     }
 
     public static @Nullable Available named(String name) {

@@ -11,8 +11,9 @@ final class Unsupported {
     private static final String KINDS =
             """
             access method, aggregate, cast, collation, constraint trigger, conversion, \
-            default conversion, event trigger, foreign data wrapper, foreign table, \
-            language, operator, operator class, operator family, policy, publication, rule, server, \
+            default conversion, event trigger, extension, foreign data wrapper, \
+            foreign table, language, \
+            operator, operator class, operator family, policy, publication, rule, server, \
             statistics, subscription, tablespace, text search configuration, \
             text search dictionary, text search parser, text search template, transform, trigger, \
             type, user mapping,\

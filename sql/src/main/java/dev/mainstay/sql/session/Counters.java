@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// What the sessions of this node have done since it started, for `pg_stat_database`. Any thread.
 final class Counters {
 
+    final long startedMicros = Clock.micros();
     final LongAdder commits = new LongAdder();
     final LongAdder rollbacks = new LongAdder();
     final LongAdder deadlocks = new LongAdder();

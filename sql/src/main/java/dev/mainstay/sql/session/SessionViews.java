@@ -4,6 +4,7 @@ import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.system.ServerRows;
+import dev.mainstay.sql.execute.store.SpillFile;
 import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Backends.Activity;
 import dev.mainstay.sql.function.session.Cluster;
@@ -34,6 +35,8 @@ final class SessionViews implements ServerRows {
     private static final Set<String> SEEN_BY_ALL =
             Set.of("member", "datid", "datname", "pid", "usesysid", "usename", "application_name");
 
+    private static final String RESET = "stats_reset";
+
     private final Context context;
 
     SessionViews(Context context) {
@@ -51,15 +54,25 @@ final class SessionViews implements ServerRows {
             case "ha.pg_stat_statements" -> visible(context.node.counters().statements.rows());
             case "ha.stat_statements" -> visible(ofAll("pg_stat_statements"));
             case "pg_stat_ssl" -> encryption();
-            case "pg_stat_archiver" -> List.of(Map.of("archived_count", 0L, "failed_count", 0L));
-            case "pg_stat_bgwriter" -> List.of(Map.of());
+            case "pg_stat_archiver" ->
+                    List.of(Map.of("archived_count", 0L, "failed_count", 0L, RESET, started()));
+            case "pg_stat_bgwriter" -> List.of(Map.of(RESET, started()));
             case "pg_stat_wal" ->
-                    List.of(Map.of("wal_bytes", Numeric.of(context.node.database().lsn())));
+                    List.of(
+                            Map.of(
+                                    "wal_bytes",
+                                    Numeric.of(context.node.database().lsn()),
+                                    RESET,
+                                    started()));
             case "pg_stat_database" -> database();
             case "pg_stat_database_conflicts" -> conflicts();
             case "pg_locks" -> new LockView(context.node, context.processId).rows();
             default -> List.of();
         };
+    }
+
+    private long started() {
+        return context.node.counters().startedMicros;
     }
 
     private List<Map<String, @Nullable Object>> cursors() {
@@ -228,7 +241,7 @@ final class SessionViews implements ServerRows {
         return rows;
     }
 
-    /// What this node's sessions have done. What is not counted is null.
+    /// What this node's sessions have done.
     private List<Map<String, @Nullable Object>> database() {
         var counters = context.node.counters();
         var times = context.node.times();
@@ -239,6 +252,11 @@ final class SessionViews implements ServerRows {
         row.put("xact_commit", counters.commits.sum());
         row.put("xact_rollback", counters.rollbacks.sum());
         var tables = context.env.service(TableActivity.class);
+        row.put(RESET, started());
+        row.put("tup_returned", tables.total(Kind.READ) + tables.total(Kind.FETCHED));
+        row.put("tup_fetched", tables.total(Kind.FETCHED));
+        row.put("temp_files", SpillFile.filesMade());
+        row.put("temp_bytes", SpillFile.bytesWritten());
         row.put("tup_inserted", tables.total(Kind.INSERTED));
         row.put("tup_updated", tables.total(Kind.UPDATED));
         row.put("tup_deleted", tables.total(Kind.DELETED));

@@ -70,6 +70,12 @@ public record Setting(
         };
     }
 
+    /// The text that the arguments of SET make.
+    public String join(List<String> values) {
+        return String.join(
+                ", ", isNameList() ? values.stream().map(NameList::quote).toList() : values);
+    }
+
     /// Whether SET takes several arguments.
     boolean isList() {
         return isNameList()

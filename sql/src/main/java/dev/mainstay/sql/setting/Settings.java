@@ -134,12 +134,7 @@ public final class Settings {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE, "SET " + name + " takes only one argument");
         }
-        if (setting != null && setting.isNameList()) {
-            var quoted = values.stream().map(NameList::quote).toList();
-            set(name, String.join(", ", quoted), isLocal);
-        } else {
-            set(name, String.join(", ", values), isLocal);
-        }
+        set(name, setting == null ? String.join(", ", values) : setting.join(values), isLocal);
     }
 
     /// Sets a parameter to what a text says; null is the default.

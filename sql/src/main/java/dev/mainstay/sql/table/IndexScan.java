@@ -4,6 +4,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.function.session.TableActivity.Kind;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.txn.Cursor;
@@ -23,6 +24,11 @@ final class IndexScan implements Rows {
     private final TableLayout layout;
     private final IndexKeys keys;
     private final RowShape shape;
+    private final TableCounts.Counts counts;
+
+    /// Rows that were read and are not yet in `counts`.
+    private long read;
+
     private final @Nullable Evaluator filter;
     private final Evaluator[] equal;
     private final @Nullable Evaluator anyOf;
@@ -36,7 +42,12 @@ final class IndexScan implements Rows {
     private boolean hasBegun;
     private @Nullable Cursor entries;
 
-    IndexScan(Plan.IndexScan plan, TableLayout layout, Execution execution) {
+    IndexScan(
+            Plan.IndexScan plan,
+            TableLayout layout,
+            Execution execution,
+            TableCounts.Counts counts) {
+        this.counts = counts;
         this.plan = plan;
         this.execution = execution;
         this.layout = layout;
@@ -133,6 +144,7 @@ final class IndexScan implements Rows {
     }
 
     private @Nullable Object @Nullable [] filtered(@Nullable Object[] row) {
+        read++;
         return filter == null || filter.isTrue(row, Evaluator.NO_ROW) ? row : null;
     }
 
@@ -206,6 +218,8 @@ final class IndexScan implements Rows {
 
     @Override
     public void close() {
+        counts.add(Kind.FETCHED, read);
+        read = 0;
         if (entries != null) {
             entries.close();
             entries = null;

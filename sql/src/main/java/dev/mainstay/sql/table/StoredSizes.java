@@ -3,12 +3,26 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.system.TableSizes;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.session.TableActivity;
+import dev.mainstay.sql.function.session.TableActivity.Event;
+import dev.mainstay.sql.function.session.TableActivity.Kind;
 import dev.mainstay.sql.txn.Database;
 
 /// Sizes as the node's store estimates them, and numbers of rows as ANALYZE left them.
 public final class StoredSizes implements TableSizes {
 
     private static final int PAGE_BYTES = 8_192;
+
+    /// Up to so many rows are read where the store's estimate does not do.
+    private static final int SAMPLE_ROWS = 10_000;
+
+    private static final int SAMPLE_BYTES = 8 << 20;
+
+    /// The store compresses, so the size of a table tells its rows only within such a factor.
+    private static final int DOUBT = 10;
+
+    /// The first keys of a range.
+    private record Sample(long rows, long bytes, boolean isWhole) {}
 
     private final Database database;
     private final Env env;
@@ -30,12 +44,61 @@ public final class StoredSizes implements TableSizes {
     }
 
     private Size size(int table, int storage) {
-        var from = TableLayout.prefix(storage);
-        long bytes = database.sizeOf(from, IndexKeys.after(from));
+        int pages = pages(TableLayout.prefix(storage));
         var known = env.catalog().statistics(table);
-        return new Size(
-                known == null ? -1 : known.rows(),
-                Math.toIntExact((bytes + PAGE_BYTES - 1) / PAGE_BYTES),
-                bytes);
+        return new Size(known == null ? -1 : known.rows(), pages, (long) pages * PAGE_BYTES);
+    }
+
+    @Override
+    public long roughBytes(Relation table) {
+        var prefix = TableLayout.prefix(table.storage());
+        return database.sizeOf(prefix, IndexKeys.after(prefix));
+    }
+
+    @Override
+    public long catalogBytes() {
+        return (long) Math.max(1, pages(new byte[] {'c'})) * PAGE_BYTES;
+    }
+
+    private int pages(byte[] prefix) {
+        long bytes = database.sizeOf(prefix, IndexKeys.after(prefix));
+        if (bytes == 0) {
+            // The estimate overlooks small ranges.
+            bytes = sample(prefix).bytes;
+        }
+        return Math.toIntExact(Math.ceilDiv(bytes, PAGE_BYTES));
+    }
+
+    @Override
+    public long liveRows(Relation table) {
+        var prefix = TableLayout.prefix(table.storage());
+        var sample = sample(prefix);
+        if (sample.isWhole) {
+            return sample.rows;
+        }
+        var activity = env.service(TableActivity.class);
+        var analyzed = env.catalog().statistics(table.oid());
+        long counted =
+                (analyzed == null ? 0 : analyzed.rows())
+                        + activity.countSince(table.oid(), Kind.INSERTED, Event.ANALYZE)
+                        - activity.countSince(table.oid(), Kind.DELETED, Event.ANALYZE);
+        long bySize = (long) pages(prefix) * PAGE_BYTES / (sample.bytes / sample.rows);
+        // This node has not counted what was written elsewhere, or before it started.
+        boolean isPlausible = counted >= sample.rows && counted >= bySize / DOUBT;
+        return isPlausible ? counted : Math.max(sample.rows, bySize);
+    }
+
+    /// Reads beside the transaction, which must not come to rely on these rows.
+    private Sample sample(byte[] prefix) {
+        long rows = 0;
+        long bytes = 0;
+        try (var view = database.open();
+                var cursor = view.records(prefix, IndexKeys.after(prefix), false)) {
+            while (rows <= SAMPLE_ROWS && bytes < SAMPLE_BYTES && cursor.next()) {
+                rows++;
+                bytes += cursor.key().length + cursor.value().length;
+            }
+        }
+        return new Sample(rows, bytes, rows <= SAMPLE_ROWS && bytes < SAMPLE_BYTES);
     }
 }

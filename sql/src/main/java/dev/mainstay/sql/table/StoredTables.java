@@ -27,15 +27,17 @@ public final class StoredTables implements TableAccess {
     @Override
     public Rows scan(Plan.SeqScan plan, Execution execution) {
         beginScan(plan.table(), execution);
-        numbers.counts().of(plan.table().oid()).add(Kind.SCANS);
-        return new TableScan(plan, layout(plan.table(), execution), execution);
+        var counts = numbers.counts().of(plan.table().oid());
+        counts.add(Kind.SCANS);
+        return new TableScan(plan, layout(plan.table(), execution), execution, counts);
     }
 
     @Override
     public Rows scan(Plan.IndexScan plan, Execution execution) {
         beginScan(plan.table(), execution);
-        numbers.counts().of(plan.index().oid()).add(Kind.SCANS);
-        return new IndexScan(plan, layout(plan.table(), execution), execution);
+        var counts = numbers.counts().of(plan.index().oid());
+        counts.add(Kind.SCANS);
+        return new IndexScan(plan, layout(plan.table(), execution), execution, counts);
     }
 
     /// What is done with them.

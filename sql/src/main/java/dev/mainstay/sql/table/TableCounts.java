@@ -16,11 +16,14 @@ final class TableCounts implements TableActivity {
 
     private final Map<Integer, Counts> known = new ConcurrentHashMap<>();
 
+    /// The last time that an event happened to a relation, and the counts at that time.
+    private record Mark(long times, long millis, Map<Kind, Long> counts) {}
+
     /// Of one relation.
     static final class Counts {
 
         private final Map<Kind, LongAdder> numbers = new EnumMap<>(Kind.class);
-        private volatile long analyzedMillis;
+        private final Map<Event, Mark> marks = new ConcurrentHashMap<>();
 
         private Counts() {
             for (var kind : Kind.values()) {
@@ -34,6 +37,12 @@ final class TableCounts implements TableActivity {
 
         void add(Kind kind) {
             number(kind).increment();
+        }
+
+        void add(Kind kind, long more) {
+            if (more != 0) {
+                number(kind).add(more);
+            }
         }
     }
 
@@ -65,18 +74,43 @@ final class TableCounts implements TableActivity {
 
     @Override
     public void count(int relation, Kind kind, long more) {
-        var counts = of(relation);
-        counts.number(kind).add(more);
-        if (kind == Kind.ANALYZED) {
-            counts.analyzedMillis = System.currentTimeMillis();
-        }
+        of(relation).add(kind, more);
     }
 
     @Override
-    public @Nullable Long lastAnalyzed(int relation) {
+    public void note(int relation, Event event) {
+        var counts = of(relation);
+        var now = new EnumMap<Kind, Long>(Kind.class);
+        counts.numbers.forEach((kind, number) -> now.put(kind, number.sum()));
+        counts.marks.compute(
+                event,
+                (_, last) ->
+                        new Mark(
+                                last == null ? 1 : last.times + 1,
+                                System.currentTimeMillis(),
+                                now));
+    }
+
+    private @Nullable Mark mark(int relation, Event event) {
         var counts = known.get(relation);
-        return counts == null || counts.analyzedMillis == 0
-                ? null
-                : (Long) ((counts.analyzedMillis - EPOCH_MILLIS) * 1_000);
+        return counts == null ? null : counts.marks.get(event);
+    }
+
+    @Override
+    public long times(int relation, Event event) {
+        var mark = mark(relation, event);
+        return mark == null ? 0 : mark.times;
+    }
+
+    @Override
+    public @Nullable Long last(int relation, Event event) {
+        var mark = mark(relation, event);
+        return mark == null ? null : (Long) ((mark.millis - EPOCH_MILLIS) * 1_000);
+    }
+
+    @Override
+    public long countSince(int relation, Kind kind, Event event) {
+        var mark = mark(relation, event);
+        return count(relation, kind) - (mark == null ? 0 : mark.counts.getOrDefault(kind, 0L));
     }
 }

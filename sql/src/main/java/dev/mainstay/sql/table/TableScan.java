@@ -4,6 +4,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.function.session.TableActivity.Kind;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.txn.Cursor;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,17 @@ final class TableScan implements Rows {
     private final Execution execution;
     private final TableLayout layout;
     private final RowShape shape;
+    private final TableCounts.Counts counts;
+
+    /// Rows that were read and are not yet in `counts`.
+    private long read;
+
     private final @Nullable Evaluator filter;
     private @Nullable Cursor rows;
 
-    TableScan(Plan.SeqScan plan, TableLayout layout, Execution execution) {
+    TableScan(
+            Plan.SeqScan plan, TableLayout layout, Execution execution, TableCounts.Counts counts) {
+        this.counts = counts;
         this.execution = execution;
         this.layout = layout;
         shape = new RowShape(layout, plan.columns());
@@ -32,6 +40,7 @@ final class TableScan implements Rows {
         }
         while (rows.next()) {
             execution.checkCancelled();
+            read++;
             @Nullable Object[] row = shape.of(rows);
             if (filter == null || filter.isTrue(row, Evaluator.NO_ROW)) {
                 return row;
@@ -47,6 +56,8 @@ final class TableScan implements Rows {
 
     @Override
     public void close() {
+        counts.add(Kind.READ, read);
+        read = 0;
         if (rows != null) {
             rows.close();
             rows = null;

@@ -24,6 +24,7 @@ final class ScalarCodecs {
                 .add("macaddr8_in", new MacCodec(8));
         codecs.add("pg_snapshot_in", new SnapshotCodec())
                 .add("txid_snapshot_in", new SnapshotCodec());
+        codecs.add("anyarray_in", new AnyArrayCodec());
         registerTexts(codecs);
         registerOids(codecs);
     }

@@ -69,17 +69,21 @@ FROM pg_sequence s
 
 CREATE VIEW pg_stat_all_tables AS
 SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
-    pg_stat_get_numscans(c.oid) AS seq_scan, NULL::bigint AS seq_tup_read,
+    pg_stat_get_numscans(c.oid) AS seq_scan, pg_stat_get_tuples_returned(c.oid) AS seq_tup_read,
     CASE WHEN c.relhasindex THEN (SELECT sum(pg_stat_get_numscans(x.indexrelid))::bigint
         FROM pg_index x WHERE x.indrelid = c.oid) END AS idx_scan,
-    NULL::bigint AS idx_tup_fetch, pg_stat_get_tuples_inserted(c.oid) AS n_tup_ins,
+    CASE WHEN c.relhasindex THEN (SELECT sum(pg_stat_get_tuples_fetched(x.indexrelid))::bigint
+        FROM pg_index x WHERE x.indrelid = c.oid) END AS idx_tup_fetch,
+    pg_stat_get_tuples_inserted(c.oid) AS n_tup_ins,
     pg_stat_get_tuples_updated(c.oid) AS n_tup_upd,
-    pg_stat_get_tuples_deleted(c.oid) AS n_tup_del, NULL::bigint AS n_tup_hot_upd,
-    greatest(c.reltuples, 0)::bigint AS n_live_tup, 0::bigint AS n_dead_tup,
-    NULL::bigint AS n_mod_since_analyze, NULL::bigint AS n_ins_since_vacuum,
-    NULL::timestamptz AS last_vacuum, NULL::timestamptz AS last_autovacuum,
+    pg_stat_get_tuples_deleted(c.oid) AS n_tup_del, 0::bigint AS n_tup_hot_upd,
+    pg_stat_get_live_tuples(c.oid) AS n_live_tup, 0::bigint AS n_dead_tup,
+    pg_stat_get_mod_since_analyze(c.oid) AS n_mod_since_analyze,
+    pg_stat_get_ins_since_vacuum(c.oid) AS n_ins_since_vacuum,
+    pg_stat_get_last_vacuum_time(c.oid) AS last_vacuum, NULL::timestamptz AS last_autovacuum,
     pg_stat_get_last_analyze_time(c.oid) AS last_analyze, NULL::timestamptz AS last_autoanalyze,
-    0::bigint AS vacuum_count, 0::bigint AS autovacuum_count, pg_stat_get_analyze_count(c.oid) AS analyze_count,
+    pg_stat_get_vacuum_count(c.oid) AS vacuum_count, 0::bigint AS autovacuum_count,
+    pg_stat_get_analyze_count(c.oid) AS analyze_count,
     0::bigint AS autoanalyze_count
 FROM pg_class c LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 't', 'm', 'p');
@@ -94,9 +98,9 @@ WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '
 
 CREATE VIEW pg_statio_all_tables AS
 SELECT c.oid AS relid, n.nspname AS schemaname, c.relname,
-    NULL::bigint AS heap_blks_read, NULL::bigint AS heap_blks_hit, NULL::bigint AS idx_blks_read,
-    NULL::bigint AS idx_blks_hit, NULL::bigint AS toast_blks_read, NULL::bigint AS toast_blks_hit,
-    NULL::bigint AS tidx_blks_read, NULL::bigint AS tidx_blks_hit
+    0::bigint AS heap_blks_read, 0::bigint AS heap_blks_hit, 0::bigint AS idx_blks_read,
+    0::bigint AS idx_blks_hit, 0::bigint AS toast_blks_read, 0::bigint AS toast_blks_hit,
+    0::bigint AS tidx_blks_read, 0::bigint AS tidx_blks_hit
 FROM pg_class c LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind IN ('r', 't', 'm');
 
@@ -110,8 +114,9 @@ WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '
 
 CREATE VIEW pg_stat_all_indexes AS
 SELECT c.oid AS relid, i.oid AS indexrelid, n.nspname AS schemaname, c.relname,
-    i.relname AS indexrelname, pg_stat_get_numscans(i.oid) AS idx_scan, NULL::bigint AS idx_tup_read,
-    NULL::bigint AS idx_tup_fetch
+    i.relname AS indexrelname, pg_stat_get_numscans(i.oid) AS idx_scan,
+    pg_stat_get_tuples_returned(i.oid) AS idx_tup_read,
+    pg_stat_get_tuples_fetched(i.oid) AS idx_tup_fetch
 FROM pg_class c
     JOIN pg_index x ON c.oid = x.indrelid
     JOIN pg_class i ON i.oid = x.indexrelid
@@ -127,8 +132,8 @@ SELECT * FROM pg_stat_all_indexes
 WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
 
 CREATE VIEW pg_statio_all_indexes AS
-SELECT relid, indexrelid, schemaname, relname, indexrelname, NULL::bigint AS idx_blks_read,
-    NULL::bigint AS idx_blks_hit
+SELECT relid, indexrelid, schemaname, relname, indexrelname, 0::bigint AS idx_blks_read,
+    0::bigint AS idx_blks_hit
 FROM pg_stat_all_indexes;
 
 CREATE VIEW pg_statio_sys_indexes AS
@@ -140,11 +145,29 @@ SELECT * FROM pg_statio_all_indexes
 WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
 
 CREATE VIEW pg_statio_all_sequences AS
-SELECT c.oid AS relid, n.nspname AS schemaname, c.relname, NULL::bigint AS blks_read,
-    NULL::bigint AS blks_hit
+SELECT c.oid AS relid, n.nspname AS schemaname, c.relname, 0::bigint AS blks_read,
+    0::bigint AS blks_hit
 FROM pg_class c LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
 WHERE c.relkind = 'S';
 
 CREATE VIEW pg_statio_user_sequences AS
 SELECT * FROM pg_statio_all_sequences
 WHERE schemaname NOT IN ('pg_catalog', 'information_schema') AND schemaname !~ '^pg_toast';
+
+CREATE VIEW pg_statio_sys_sequences AS
+SELECT * FROM pg_statio_all_sequences
+WHERE schemaname IN ('pg_catalog', 'information_schema') OR schemaname ~ '^pg_toast';
+
+CREATE VIEW pg_stats AS
+SELECT n.nspname AS schemaname, c.relname AS tablename, a.attname, s.stainherit AS inherited,
+    s.stanullfrac AS null_frac, s.stawidth AS avg_width, s.stadistinct AS n_distinct,
+    s.stavalues1 AS most_common_vals, s.stanumbers1 AS most_common_freqs,
+    s.stavalues2 AS histogram_bounds, s.stanumbers3[1] AS correlation,
+    s.stavalues4 AS most_common_elems, s.stanumbers4 AS most_common_elem_freqs,
+    s.stanumbers5 AS elem_count_histogram
+FROM pg_statistic s
+    JOIN pg_class c ON c.oid = s.starelid
+    JOIN pg_attribute a ON a.attrelid = s.starelid AND a.attnum = s.staattnum
+    LEFT JOIN pg_namespace n ON n.oid = c.relnamespace
+WHERE has_column_privilege(c.oid, a.attnum, 'select')
+OFFSET 0;

@@ -134,9 +134,10 @@ final class AttributeTable {
                 column.typmod(),
                 storage);
         var grants = catalog.grants(BuiltIn.CLASS_RELATION, relation.oid(), column.number());
+        var missing = column.isDropped() ? null : column.missing();
         cells.flag(column.isNotNull())
                 .flag(column.defaultText() != null)
-                .flag(column.missing() != null)
+                .flag(missing != null)
                 .letter(column.identity())
                 .letter(column.isGenerated() ? 's' : 0)
                 .flag(column.isDropped())
@@ -146,8 +147,10 @@ final class AttributeTable {
                 .value(AclItems.array(Privileges.texts(grants, catalog)))
                 .textArray(RelationTables.options(settings))
                 .nulls(1);
-        var missing = column.missing();
-        request.add(cells.textArray(missing == null ? List.of() : List.of(missing)));
+        request.add(
+                cells.anyArray(
+                        catalog.type(column.type()),
+                        missing == null ? List.of() : List.of(missing)));
     }
 
     private static void index(Request request, Relation table, Index index) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog.system;
 
+import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
@@ -81,6 +82,17 @@ final class Cells {
 
     Cells textArray(Collection<String> values) {
         return values.isEmpty() ? nulls(1) : add(array(Oids.TEXT, values, value -> value));
+    }
+
+    /// For anyarray: values of `type`, given as the catalog stores them. Null if there are none.
+    Cells anyArray(@Nullable PgType type, Collection<String> texts) {
+        if (type == null || texts.isEmpty()) {
+            return nulls(1);
+        }
+        return add(
+                PgArray.of(
+                        type,
+                        values(texts, text -> type.codec().parse(text, -1, Formats.DEFAULT))));
     }
 
     Cells int2Vector(List<Integer> values) {

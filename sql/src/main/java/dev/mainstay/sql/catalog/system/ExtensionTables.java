@@ -14,15 +14,7 @@ final class ExtensionTables {
 
     private ExtensionTables() {}
 
-    /// What Mainstay adds to PostgreSQL's catalog, told as an extension: dumps leave it out then.
-    private static final Extension OWN =
-            new Extension(13_310, "mainstay", BuiltIn.HA, BuiltIn.SUPERUSER, "1.0");
-
-    /// As in each database of PostgreSQL; scripts ask for it as a matter of course.
-    private static final Extension LANGUAGE =
-            new Extension(13_559, "plpgsql", BuiltIn.PG_CATALOG, BuiltIn.SUPERUSER, "1.0");
-
-    /// The objects that belong to it.
+    /// The objects that belong to the extension `mainstay`.
     static void dependencies(Request request) {
         dependency(request, BuiltIn.CLASS_NAMESPACE, BuiltIn.HA);
         for (var relation : request.catalog().relations()) {
@@ -39,14 +31,14 @@ final class ExtensionTables {
     }
 
     private static void dependency(Request request, int catalog, int object) {
-        if (request.wants(2, object) && request.wants(5, OWN.oid())) {
+        if (request.wants(2, object) && request.wants(5, Extensions.OWN.oid())) {
             request.add(
                     new Cells(7)
                             .oid(catalog)
                             .oid(object)
                             .int4(0)
                             .oid(BuiltIn.CLASS_EXTENSION)
-                            .oid(OWN.oid())
+                            .oid(Extensions.OWN.oid())
                             .int4(0)
                             .letter('e'));
         }
@@ -73,13 +65,7 @@ final class ExtensionTables {
     }
 
     static void installed(Request request) {
-        installed(request, LANGUAGE);
-        installed(request, OWN);
-        for (var object : request.catalog().objects()) {
-            if (object instanceof Extension extension) {
-                installed(request, extension);
-            }
-        }
+        Extensions.installed(request.catalog()).forEach(extension -> installed(request, extension));
     }
 
     private static void installed(Request request, Extension extension) {
@@ -94,14 +80,34 @@ final class ExtensionTables {
                         .nulls(2));
     }
 
+    private static boolean isInstalled(Request request, Extensions.Available available) {
+        return Extensions.installed(request.catalog()).stream()
+                .anyMatch(extension -> extension.oid() == available.oid());
+    }
+
     static void available(Request request) {
         for (var extension : Extensions.all()) {
-            var installed = request.catalog().extension(extension.oid());
             request.add(
                     new Cells(4)
                             .text(extension.name())
                             .text(extension.version())
-                            .text(installed == null ? null : installed.version())
+                            .text(isInstalled(request, extension) ? extension.version() : null)
+                            .text(extension.comment()));
+        }
+    }
+
+    /// `pg_available_extension_versions`: each extension has one version.
+    static void versions(Request request) {
+        for (var extension : Extensions.all()) {
+            request.add(
+                    new Cells(9)
+                            .text(extension.name())
+                            .text(extension.version())
+                            .flag(isInstalled(request, extension))
+                            .flag(true)
+                            .flag(extension.oid() != BuiltIn.STATEMENT_STATISTICS)
+                            .flag(false)
+                            .nulls(2)
                             .text(extension.comment()));
         }
     }

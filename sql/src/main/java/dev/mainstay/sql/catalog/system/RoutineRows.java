@@ -6,6 +6,8 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.function.Routines;
 import dev.mainstay.sql.type.Oids;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The rows of `pg_proc` for functions that users made.
@@ -71,8 +73,16 @@ final class RoutineRows {
                 .text(routine.isStandard() ? "" : routine.source())
                 .nulls(1)
                 .text(routine.isStandard() ? routine.source() : null)
-                .textArray(RelationTables.options(routine.settings()))
+                .textArray(RelationTables.options(settings(routine)))
                 .value(grants == null ? null : AclItems.array(Privileges.texts(grants, catalog)));
         request.add(cells);
+    }
+
+    /// Earlier releases stored `search_path = ''` without quotes, of which pg_dump makes no valid
+    /// SQL.
+    private static Map<String, String> settings(Routine routine) {
+        var settings = new LinkedHashMap<>(routine.settings());
+        settings.replace("search_path", "", "\"\"");
+        return settings;
     }
 }

@@ -7,6 +7,8 @@ import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.setting.SettingList;
 import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Numeric;
+import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Abbreviations;
 import dev.mainstay.sql.type.calendar.Zones;
@@ -108,10 +110,33 @@ final class ServerTables {
             for (var values : server.rows(relation)) {
                 @Nullable Object[] row = new @Nullable Object[table.columns().size()];
                 for (var column : table.columns()) {
-                    row[column.number() - 1] = values.get(column.name());
+                    var value = values.get(column.name());
+                    row[column.number() - 1] =
+                            value == null && hasCounters(relation, values.get("queryid") != null)
+                                    ? zero(column.type())
+                                    : value;
                 }
                 request.rows().accept(row);
             }
+        };
+    }
+
+    /// Whether the numbers of a row are counters. Monitors drop a whole row if one of them is null,
+    /// so the counters of things that do not exist here, such as shared buffers, are 0.
+    private static boolean hasCounters(String relation, boolean isOfStatement) {
+        return switch (relation) {
+            case "pg_stat_bgwriter", "pg_stat_database", "pg_stat_wal" -> true;
+            case "ha.pg_stat_statements", "ha.stat_statements" -> isOfStatement;
+            default -> false;
+        };
+    }
+
+    private static @Nullable Object zero(int type) {
+        return switch (type) {
+            case Oids.INT8 -> 0L;
+            case Oids.FLOAT8 -> 0.0;
+            case Oids.NUMERIC -> Numeric.of(0);
+            default -> null;
         };
     }
 }

@@ -68,6 +68,8 @@ public final class SystemCatalog implements SystemTables {
         tables.put("pg_init_privs", ExtensionTables::firstPrivileges);
         tables.put("pg_extension", ExtensionTables::installed);
         tables.put("pg_available_extensions", ExtensionTables::available);
+        tables.put("pg_available_extension_versions", ExtensionTables::versions);
+        tables.put("pg_statistic", StatisticRows::read);
         tables.put("pg_proc", new ExtensionTables.Procedures());
         tables.put("pg_settings", ServerTables::settings);
         tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);
@@ -84,8 +86,7 @@ public final class SystemCatalog implements SystemTables {
                     "pg_stat_database",
                     "pg_stat_database_conflicts",
                     "pg_stat_ssl",
-                    "pg_stat_wal",
-                    "pg_statistic"
+                    "pg_stat_wal"
                 }) {
             tables.put(name, served(name));
         }

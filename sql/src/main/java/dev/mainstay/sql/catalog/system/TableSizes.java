@@ -21,6 +21,15 @@ public interface TableSizes {
     /// Of one index of a table.
     Size size(Relation relation, Relation.Index index);
 
+    /// The store's own estimate of a table, which costs nothing and may overlook a few rows.
+    long roughBytes(Relation table);
+
+    /// How many committed rows a table has: counted if it is small, else estimated.
+    long liveRows(Relation table);
+
+    /// The bytes of the catalog itself.
+    long catalogBytes();
+
     /// Null where the session has none.
     static @Nullable TableSizes of(Env env) {
         try {

@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Rows in a temporary file: written at its end, read from any row's place on, as often as wanted.
@@ -17,12 +18,24 @@ public final class SpillFile implements AutoCloseable {
     private static final int BLOCK = 1 << 15;
     private static final int LENGTH_BYTES = 4;
 
+    private static final LongAdder FILES = new LongAdder();
+    private static final LongAdder BYTES = new LongAdder();
+
     private final Interned interned = new Interned();
     private final Packer packer = new Packer(interned);
     private final ByteBuffer length = ByteBuffer.allocate(LENGTH_BYTES);
     private @Nullable FileChannel file;
     private ByteBuffer pending = ByteBuffer.allocate(BLOCK);
     private long written;
+
+    /// How many files this process has made, for `pg_stat_database`.
+    public static long filesMade() {
+        return FILES.sum();
+    }
+
+    public static long bytesWritten() {
+        return BYTES.sum();
+    }
 
     /// Where the next row will begin.
     public long end() {
@@ -53,8 +66,10 @@ public final class SpillFile implements AutoCloseable {
         try {
             if (file == null) {
                 file = create();
+                FILES.increment();
             }
             pending.flip();
+            BYTES.add(pending.remaining());
             while (pending.hasRemaining()) {
                 written += file.write(pending, written);
             }

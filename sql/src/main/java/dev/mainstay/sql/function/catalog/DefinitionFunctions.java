@@ -126,7 +126,7 @@ final class DefinitionFunctions {
         var table = call.env().catalog().relation(relation);
         return relation != 0 && table == null
                 ? null
-                : texts(call).expression(String.valueOf(text), table, isPretty);
+                : texts(call).nodeTree(String.valueOf(text), table, isPretty);
     }
 
     private static @Nullable Object view(Call call, int oid, boolean isPretty) {

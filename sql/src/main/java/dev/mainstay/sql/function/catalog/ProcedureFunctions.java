@@ -2,12 +2,16 @@ package dev.mainstay.sql.function.catalog;
 
 import static dev.mainstay.sql.function.catalog.Results.oid;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.Routines;
+import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Identifiers;
 import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +27,7 @@ final class ProcedureFunctions {
                 .one("pg_get_function_result", ProcedureFunctions::result)
                 .one("pg_get_functiondef", ProcedureFunctions::definition)
                 .one("pg_get_function_sqlbody", ProcedureFunctions::body)
-                .two("pg_get_function_arg_default", ProcedureFunctions::defaultOf);
+                .two("pg_get_function_arg_default", ProcedureFunctions::argumentDefault);
     }
 
     private static String type(Call call, int oid) {
@@ -47,38 +51,70 @@ final class ProcedureFunctions {
         if (procedure == null) {
             return null;
         }
-        var list = new StringJoiner(", ");
-        var types = types(procedure);
-        int input = 0;
-        int withoutDefault = procedure.argumentTypes().size() - procedure.defaults().size();
-        for (int i = 0; i < types.size(); i++) {
-            char mode = mode(procedure, i);
-            boolean isInput = mode == 'i' || mode == 'b' || mode == 'v';
-            int place = input;
-            input += isInput ? 1 : 0;
-            if (mode == 't' || (!isWhole && !isInput)) {
-                continue;
+        var list = new ArrayList<String>();
+        for (int i = 0; i < types(procedure).size(); i++) {
+            if (mode(procedure, i) != 't') {
+                var value = isWhole ? defaultOf(call, procedure, i) : null;
+                list.add(
+                        parameter(call, procedure, i) + (value == null ? "" : " DEFAULT " + value));
             }
-            var text =
-                    new StringBuilder(
-                            switch (mode) {
-                                case 'o' -> "OUT ";
-                                case 'b' -> "INOUT ";
-                                case 'v' -> "VARIADIC ";
-                                case 'i' -> procedure.kind() == 'p' ? "IN " : "";
-                                default -> "";
-                            });
-            var name = i < procedure.names().size() ? procedure.names().get(i) : "";
-            if (!name.isEmpty()) {
-                text.append(Identifiers.quote(name)).append(' ');
-            }
-            text.append(type(call, types.get(i)));
-            if (isWhole && isInput && place >= withoutDefault) {
-                text.append(" DEFAULT ").append(procedure.defaults().get(place - withoutDefault));
-            }
-            list.add(text);
         }
-        return list.toString();
+        int direct = directArguments(procedure);
+        if (direct < 0) {
+            return String.join(", ", list);
+        }
+        // A hypothetical-set aggregate has one VARIADIC parameter for both sides.
+        var sorted = list.subList(Math.min(direct, list.size() - 1), list.size());
+        return (String.join(", ", list.subList(0, direct))
+                        + " ORDER BY "
+                        + String.join(", ", sorted))
+                .strip();
+    }
+
+    /// How many arguments an ordered-set aggregate takes before WITHIN GROUP; -1 for all others.
+    private static int directArguments(Procedure procedure) {
+        if (procedure.kind() == 'a') {
+            for (var row : Seed.of("pg_aggregate").rows()) {
+                if (row.oid("aggfnoid") == procedure.oid() && row.letter("aggkind") != 'n') {
+                    return row.oid("aggnumdirectargs");
+                }
+            }
+        }
+        return -1;
+    }
+
+    private static String parameter(Call call, Procedure procedure, int index) {
+        var mode =
+                switch (mode(procedure, index)) {
+                    case 'o' -> "OUT ";
+                    case 'b' -> "INOUT ";
+                    case 'v' -> "VARIADIC ";
+                    default -> procedure.kind() == 'p' ? "IN " : "";
+                };
+        var name = index < procedure.names().size() ? procedure.names().get(index) : "";
+        return mode
+                + (name.isEmpty() ? "" : Identifiers.quote(name) + " ")
+                + type(call, types(procedure).get(index));
+    }
+
+    private static boolean isInput(Procedure procedure, int index) {
+        return "ibv".indexOf(mode(procedure, index)) >= 0;
+    }
+
+    /// @param index among all parameters, OUT ones included
+    private static @Nullable String defaultOf(Call call, Procedure procedure, int index) {
+        if (index < 0 || index >= types(procedure).size() || !isInput(procedure, index)) {
+            return null;
+        }
+        int at = procedure.defaults().size();
+        for (int i = index; i < types(procedure).size(); i++) {
+            at -= isInput(procedure, i) ? 1 : 0;
+        }
+        return at < 0
+                ? null
+                : call.env()
+                        .service(StoredTexts.class)
+                        .expression(procedure.defaults().get(at), null, false);
     }
 
     private static @Nullable Object result(Call call, @Nullable Object id) {
@@ -103,13 +139,23 @@ final class ProcedureFunctions {
 
     private static @Nullable Object definition(Call call, @Nullable Object id) {
         var catalog = call.env().catalog();
-        var routine = catalog.routine(oid(id));
-        return routine == null
-                ? null
-                : new RoutineDefinition(catalog, routine, call.env().service(StoredTexts.class))
-                        .statement(
-                                String.valueOf(arguments(call, id, true)),
-                                String.valueOf(result(call, id)));
+        var procedure = Routines.of(catalog, oid(id));
+        if (procedure == null) {
+            return null;
+        }
+        if (procedure.kind() == 'a') {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "\"" + procedure.name() + "\" is an aggregate function");
+        }
+        var routine = catalog.routine(procedure.oid());
+        return new RoutineDefinition(
+                        catalog,
+                        routine == null ? BuiltInRoutines.of(procedure, catalog) : routine,
+                        call.env().service(StoredTexts.class))
+                .statement(
+                        String.valueOf(arguments(call, id, true)),
+                        String.valueOf(result(call, id)));
     }
 
     private static @Nullable Object body(Call call, @Nullable Object id) {
@@ -119,14 +165,11 @@ final class ProcedureFunctions {
                 : call.env().service(StoredTexts.class).body(routine);
     }
 
-    private static @Nullable Object defaultOf(
+    private static @Nullable Object argumentDefault(
             Call call, @Nullable Object id, @Nullable Object number) {
-        assert call.env() != null;
         var procedure = Routines.of(call.env().catalog(), oid(id));
-        if (procedure == null || !(number instanceof Integer place)) {
-            return null;
-        }
-        int at = place - 1 - procedure.argumentTypes().size() + procedure.defaults().size();
-        return at < 0 || at >= procedure.defaults().size() ? null : procedure.defaults().get(at);
+        return procedure != null && number instanceof Integer place
+                ? defaultOf(call, procedure, place - 1)
+                : null;
     }
 }

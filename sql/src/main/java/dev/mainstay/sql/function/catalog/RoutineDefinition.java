@@ -12,6 +12,8 @@ final class RoutineDefinition {
     private static final Set<String> LISTS =
             Set.of("search_path", "temp_tablespaces", "session_preload_libraries");
 
+    private static final Set<String> COMPILED = Set.of("internal", "c");
+
     private final CatalogView catalog;
     private final Routine routine;
     private final StoredTexts texts;
@@ -64,7 +66,8 @@ final class RoutineDefinition {
         text.append(routine.isStrict() ? " STRICT" : "")
                 .append(routine.isSecurityDefiner() ? " SECURITY DEFINER" : "")
                 .append(routine.isLeakproof() ? " LEAKPROOF" : "");
-        if (!routine.cost().isEmpty() && !routine.cost().equals("100")) {
+        var usualCost = COMPILED.contains(routine.language()) ? "1" : "100";
+        if (!routine.cost().isEmpty() && !routine.cost().equals(usualCost)) {
             text.append(" COST ").append(routine.cost());
         }
         if (!routine.rows().isEmpty() && !routine.rows().equals("1000")) {

@@ -2,14 +2,20 @@ package dev.mainstay.sql.function.catalog;
 
 import static dev.mainstay.sql.function.catalog.Results.oid;
 
+import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.system.TableSizes;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import org.jspecify.annotations.Nullable;
 
 /// How much room things take, as far as it is known: estimates, 0 where there are none.
 final class SizeFunctions {
+
+    private static final int DEFAULT_TABLESPACE = 1663;
+    private static final int GLOBAL_TABLESPACE = 1664;
 
     private SizeFunctions() {}
 
@@ -19,10 +25,12 @@ final class SizeFunctions {
                 .one("pg_table_size", (call, id) -> size(call, oid(id), true, false))
                 .one("pg_indexes_size", (call, id) -> size(call, oid(id), false, true))
                 .one("pg_total_relation_size", (call, id) -> size(call, oid(id), true, true))
-                .one("pg_database_size_name", (call, _) -> all(call))
-                .one("pg_database_size_oid", (call, _) -> all(call))
-                .one("pg_tablespace_size_name", (call, _) -> all(call))
-                .one("pg_tablespace_size_oid", (call, _) -> all(call))
+                .one("pg_database_size_name", SizeFunctions::database)
+                .one(
+                        "pg_database_size_oid",
+                        (call, id) -> oid(id) == BuiltIn.DATABASE ? all(call) : null)
+                .one("pg_tablespace_size_name", SizeFunctions::namedTablespace)
+                .one("pg_tablespace_size_oid", (call, id) -> tablespace(call, oid(id)))
                 .one("pg_relation_filenode", SizeFunctions::fileNode)
                 .one("pg_relation_filepath", (_, _) -> null);
     }
@@ -60,10 +68,39 @@ final class SizeFunctions {
         return bytes;
     }
 
+    private static Object database(Call call, @Nullable Object name) {
+        if (!BuiltIn.DATABASE_NAME.equals(name)) {
+            throw new SqlException(
+                    SqlState.INVALID_CATALOG_NAME, "database \"" + name + "\" does not exist");
+        }
+        return all(call);
+    }
+
+    private static @Nullable Object namedTablespace(Call call, @Nullable Object name) {
+        return switch (String.valueOf(name)) {
+            case "pg_default" -> tablespace(call, DEFAULT_TABLESPACE);
+            case "pg_global" -> tablespace(call, GLOBAL_TABLESPACE);
+            default ->
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT,
+                            "tablespace \"" + name + "\" does not exist");
+        };
+    }
+
+    /// Everything lies in the default tablespace.
+    private static @Nullable Object tablespace(Call call, int oid) {
+        return switch (oid) {
+            case DEFAULT_TABLESPACE -> all(call);
+            case GLOBAL_TABLESPACE -> 0L;
+            default -> null;
+        };
+    }
+
     private static Object all(Call call) {
         long bytes = 0;
         var sizes = TableSizes.of(call.env());
         if (sizes != null) {
+            bytes += sizes.catalogBytes();
             for (var relation : call.env().catalog().relations()) {
                 bytes += size(sizes, relation, true, true);
             }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.catalog;
 
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.system.TableSizes;
 import dev.mainstay.sql.execute.SystemTables;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
@@ -9,6 +10,7 @@ import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.function.Procedures;
 import dev.mainstay.sql.function.session.Backends;
 import dev.mainstay.sql.function.session.TableActivity;
+import dev.mainstay.sql.function.session.TableActivity.Event;
 import dev.mainstay.sql.function.session.TableActivity.Kind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -18,8 +20,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The functions from which PostgreSQL makes its statistics views. Here they are made from the
@@ -27,6 +31,21 @@ import org.jspecify.annotations.Nullable;
 final class StatisticsFunctions {
 
     private static final String DATABASE = "pg_stat_get_db_";
+
+    /// The columns of `pg_stat_bgwriter`, by the function that gives each.
+    private static final Map<String, String> WRITER =
+            Map.ofEntries(
+                    Map.entry("bgwriter_timed_checkpoints", "checkpoints_timed"),
+                    Map.entry("bgwriter_requested_checkpoints", "checkpoints_req"),
+                    Map.entry("checkpoint_write_time", "checkpoint_write_time"),
+                    Map.entry("checkpoint_sync_time", "checkpoint_sync_time"),
+                    Map.entry("bgwriter_buf_written_checkpoints", "buffers_checkpoint"),
+                    Map.entry("bgwriter_buf_written_clean", "buffers_clean"),
+                    Map.entry("bgwriter_maxwritten_clean", "maxwritten_clean"),
+                    Map.entry("buf_written_backend", "buffers_backend"),
+                    Map.entry("buf_fsync_backend", "buffers_backend_fsync"),
+                    Map.entry("buf_alloc", "buffers_alloc"),
+                    Map.entry("bgwriter_stat_reset_time", "stats_reset"));
 
     private StatisticsFunctions() {}
 
@@ -36,8 +55,13 @@ final class StatisticsFunctions {
                 .rows("pg_lock_status", (call, _) -> all(call, "pg_locks"))
                 .rows("pg_stat_get_activity", StatisticsFunctions::activity)
                 .zero("pg_stat_clear_snapshot", _ -> "")
+                .zero("pg_stat_force_next_flush", _ -> "")
                 .one("pg_blocking_pids", StatisticsFunctions::blockers);
         registerOfTables(builtins);
+        WRITER.forEach((function, column) ->
+                builtins.zero(
+                        "pg_stat_get_" + function,
+                        call -> read(call, "pg_stat_bgwriter").getFirst().get(column)));
         for (var procedure : Procedures.all()) {
             if (procedure.source().startsWith(DATABASE)) {
                 var column = column(procedure.source().substring(DATABASE.length()));
@@ -52,19 +76,54 @@ final class StatisticsFunctions {
         count(builtins, "tuples_inserted", Kind.INSERTED);
         count(builtins, "tuples_updated", Kind.UPDATED);
         count(builtins, "tuples_deleted", Kind.DELETED);
-        count(builtins, "analyze_count", Kind.ANALYZED);
         builtins.one(
-                "pg_stat_get_last_analyze_time",
-                (call, oid) -> activity(call).lastAnalyzed(Results.oid(oid)));
-        for (var never : new String[] {"vacuum", "autovacuum", "autoanalyze"}) {
-            builtins.one("pg_stat_get_last_" + never + "_time", (_, _) -> null)
-                    .one("pg_stat_get_" + never + "_count", (_, _) -> 0L);
+                        "pg_stat_get_tuples_returned",
+                        (call, oid) -> count(call, oid, Kind.READ) + count(call, oid, Kind.FETCHED))
+                .one("pg_stat_get_live_tuples", StatisticsFunctions::liveRows)
+                .one("pg_stat_get_mod_since_analyze", StatisticsFunctions::modifiedRows)
+                .one(
+                        "pg_stat_get_ins_since_vacuum",
+                        (call, oid) ->
+                                activity(call)
+                                        .countSince(Results.oid(oid), Kind.INSERTED, Event.VACUUM));
+        count(builtins, "tuples_fetched", Kind.FETCHED);
+        for (var event : Event.values()) {
+            var name = event.name().toLowerCase(Locale.ROOT);
+            builtins.one(
+                            "pg_stat_get_last_" + name + "_time",
+                            (call, oid) -> activity(call).last(Results.oid(oid), event))
+                    .one(
+                            "pg_stat_get_" + name + "_count",
+                            (call, oid) -> activity(call).times(Results.oid(oid), event))
+                    .one("pg_stat_get_last_auto" + name + "_time", (_, _) -> null)
+                    .one("pg_stat_get_auto" + name + "_count", (_, _) -> 0L);
+        }
+        // The store has no heap pages, so none of this ever happens.
+        for (var name :
+                List.of("dead_tuples", "tuples_hot_updated", "blocks_fetched", "blocks_hit")) {
+            builtins.one("pg_stat_get_" + name, (_, _) -> 0L);
         }
     }
 
+    private static long count(Call call, @Nullable Object relation, Kind kind) {
+        return activity(call).count(Results.oid(relation), kind);
+    }
+
+    private static Object liveRows(Call call, @Nullable Object oid) {
+        var table = call.env().catalog().relation(Results.oid(oid));
+        return table == null || table.storage() == 0 || table.kind() == 'S'
+                ? 0L
+                : call.env().service(TableSizes.class).liveRows(table);
+    }
+
+    private static Object modifiedRows(Call call, @Nullable Object oid) {
+        return Stream.of(Kind.INSERTED, Kind.UPDATED, Kind.DELETED)
+                .mapToLong(kind -> activity(call).countSince(Results.oid(oid), kind, Event.ANALYZE))
+                .sum();
+    }
+
     private static void count(Builtins builtins, String name, Kind kind) {
-        builtins.one(
-                "pg_stat_get_" + name, (call, oid) -> activity(call).count(Results.oid(oid), kind));
+        builtins.one("pg_stat_get_" + name, (call, oid) -> count(call, oid, kind));
     }
 
     private static TableActivity activity(Call call) {
@@ -75,6 +134,7 @@ final class StatisticsFunctions {
     private static String column(String function) {
         return switch (function) {
             case "blocks_hit" -> "blks_hit";
+            case "blocks_fetched" -> "blks_read";
             case "conflict_all" -> "conflicts";
             case "conflict_startup_deadlock" -> "confl_deadlock";
             case "stat_reset_time" -> "stats_reset";

@@ -13,6 +13,9 @@ public interface StoredTexts {
     /// An expression over the columns of `relation`.
     String expression(String sql, @Nullable Relation relation, boolean isPretty);
 
+    /// `pg_get_expr`: the value of any column of type `pg_node_tree`.
+    String nodeTree(String sql, @Nullable Relation relation, boolean isPretty);
+
     /// As [#expression], in parentheses unless it is a function's call.
     String key(String sql, Relation relation, boolean isPretty);
 

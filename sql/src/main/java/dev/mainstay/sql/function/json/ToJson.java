@@ -32,7 +32,7 @@ final class ToJson {
         if (value == null) {
             return Json.Null.VALUE;
         }
-        if (value instanceof PgArray array && ToText.isArray(type)) {
+        if (value instanceof PgArray array) {
             return array(array, 0, new int[1], call, depth + 1);
         }
         if (value instanceof PgRecord row) {

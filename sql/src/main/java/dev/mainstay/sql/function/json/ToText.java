@@ -36,7 +36,7 @@ final class ToText {
         var type = declared.kind() == 'd' ? baseOf(declared, call) : declared;
         if (value == null) {
             out.append("null");
-        } else if (value instanceof PgArray array && isArray(type)) {
+        } else if (value instanceof PgArray array) {
             enter();
             array(array, 0, 0, hasLines);
             depth--;
@@ -47,11 +47,6 @@ final class ToText {
         } else {
             scalar(value, type);
         }
-    }
-
-    /// int2vector and oidvector are texts in JSON.
-    static boolean isArray(PgType type) {
-        return type.oid() != Oids.INT2VECTOR && type.oid() != Oids.OIDVECTOR;
     }
 
     private void enter() {
@@ -145,7 +140,7 @@ final class ToText {
     static String key(Object value, PgType declared, Call call) {
         var type = declared.kind() == 'd' ? baseOf(declared, call) : declared;
         boolean isScalar =
-                !(value instanceof PgArray && isArray(type))
+                !(value instanceof PgArray)
                         && !(value instanceof PgRecord)
                         && type.oid() != Oids.JSON
                         && type.oid() != Oids.JSONB;

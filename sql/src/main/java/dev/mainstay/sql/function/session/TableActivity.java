@@ -6,13 +6,21 @@ import org.jspecify.annotations.Nullable;
 /// [dev.mainstay.sql.function.Env#service].
 public interface TableActivity {
 
-    /// Scans of a table as a whole, or of an index; rows that were written.
+    /// Scans of a table as a whole, or of an index; the rows that scans of a table have READ, and
+    /// those of an index FETCHED; rows that were written.
     enum Kind {
         SCANS,
+        READ,
+        FETCHED,
         INSERTED,
         UPDATED,
-        DELETED,
-        ANALYZED
+        DELETED
+    }
+
+    /// Maintenance, of which the time and the counts at that time are remembered.
+    enum Event {
+        ANALYZE,
+        VACUUM
     }
 
     /// @param relation of a table or an index
@@ -23,7 +31,13 @@ public interface TableActivity {
 
     void count(int relation, Kind kind, long more);
 
-    /// When its statistics were made here last, in microseconds since 2000-01-01 UTC; null if
-    /// never.
-    @Nullable Long lastAnalyzed(int relation);
+    void note(int relation, Event event);
+
+    long times(int relation, Event event);
+
+    /// In microseconds since 2000-01-01 UTC; null if never.
+    @Nullable Long last(int relation, Event event);
+
+    /// The count since the event happened last, or else since the node started.
+    long countSince(int relation, Kind kind, Event event);
 }

@@ -1,0 +1,60 @@
+-- A database with a past: what migrations leave behind must show in the catalogs, and dump.
+create type mood as enum ('sad', 'fine');
+create type pair as (x int, y text);
+create domain positive as int default 1 check (value > 0);
+create table person (id serial primary key, name varchar(20) not null, gone text default 'x');
+insert into person (name) values ('ann'), ('bob');
+alter table person add rank positive default 3;
+alter table person add column active boolean not null default false;
+alter table person add tags int[] default '{1,2}', add note text default 'a "b", c', add mood mood default 'fine';
+alter table person add since timestamptz default '2020-01-01 12:00+00', add score numeric(4,1) default 1;
+alter table person add home pair default row(1, 'a'), add doc jsonb default '{"a": 1}';
+alter table person add wait interval default '1 day', add photo bytea default '\x00ff', add old int default 7;
+alter table person add kind regtype default 'integer', add span int4range default '[1,3)', add ratio float8 default 0.1;
+alter table person drop column old, drop column gone;
+alter table person alter column score drop default;
+alter type mood rename value 'fine' to 'well';
+select attname, atthasmissing, attmissingval, to_json(attmissingval) from pg_attribute where attrelid = 'person'::regclass and attnum > 0 order by attnum;
+select * from person order by id;
+alter table person rename column note to remark;
+alter table person add constraint sane check (score between 0 and 100) not valid;
+alter table person alter column remark set statistics 50, alter column remark set storage external;
+alter table person set (fillfactor = 70);
+create index person_names on person (lower(name) text_pattern_ops, id desc nulls last, (id + 1)) include (mood) where active;
+create unique index person_name on person (name) nulls not distinct;
+comment on column person.remark is 'it''s free';
+comment on index person_name is 'one each';
+comment on constraint sane on person is 'percent';
+
+create table visit (person int references person on delete cascade deferrable, day date, n int generated always as identity (start 5), twice int generated always as (n * 2) stored);
+insert into visit (person, day) values (1, '2021-01-01');
+alter table visit add primary key (person, day);
+alter table visit alter column day type timestamp;
+alter table visit rename to stay;
+create unlogged table scratch (a int not null, b text collate "C");
+create unique index scratch_a on scratch (a);
+create sequence ticket as smallint increment -1 minvalue -5 maxvalue 5 cycle;
+select nextval('ticket');
+
+-- A cast to a row type stays in a view, and follows the type's columns.
+create table point2 (x int, y int, z int);
+create view points as select s::point2 as p, (row(1, 2, 3)::point2).z from (select 4 as x, 5 as y, 6 as z) s;
+create function origin() returns text return row(0, 0, 0)::point2::text;
+select p, pg_typeof(p), z from points;
+alter table point2 add column w text;
+alter table point2 drop column x;
+alter table point2 rename to place;
+select p, pg_typeof(p), z, origin() from points;
+
+create view by_name as select name from person order by name using ~>~;
+create materialized view later as select id from person with no data;
+create materialized view now_and_then as select id, mood from person;
+create function greet(who text, out words text, inout how mood default 'well', variadic more int[] default '{1}') language sql as 'select who, how';
+create procedure tally(a int, out b int) language plpgsql as 'begin b := a; end';
+create function touch() returns trigger language plpgsql set search_path = '' as 'begin return new; end';
+create trigger touched before update of name on person for each row when (old.name <> new.name) execute function touch('a');
+alter table person enable replica trigger touched;
+select proname, pg_get_function_identity_arguments(oid), pg_get_function_arguments(oid), pg_get_expr(proargdefaults, 0) from pg_proc where pronamespace = 'public'::regnamespace order by 1;
+analyze;
+select attname, null_frac, most_common_vals from pg_stats where tablename = 'person' and attname in ('active', 'mood') order by 1;
+select proconfig from pg_proc where proname = 'touch';

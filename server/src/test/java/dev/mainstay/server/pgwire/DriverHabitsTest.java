@@ -1,0 +1,91 @@
+package dev.mainstay.server.pgwire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Types;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/// What drivers rely on beside SQL: callable statements, fields of errors, session parameters.
+class DriverHabitsTest {
+
+    private static PgPort server;
+
+    @BeforeAll
+    static void open() throws IOException {
+        server = DevServer.open(0);
+    }
+
+    @AfterAll
+    static void close() {
+        server.close();
+    }
+
+    private static Connection connect() throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:postgresql://127.0.0.1:%d/postgres?user=postgres".formatted(server.port()));
+    }
+
+    private static void run(Connection connection, String sql) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    @Test
+    void callableStatement_getsResultsAndOutParameters() throws SQLException {
+        try (var connection = connect()) {
+            run(connection, "create function twice(a int) returns int return 2 * a");
+            run(
+                    connection,
+                    "create function split(a int, out b int, inout c text) language sql as $$select"
+                            + " a + 1, c || '!'$$");
+            run(
+                    connection,
+                    "create procedure fill(out b int, a int) language sql as 'select a + 2'");
+            try (var twice = connection.prepareCall("{? = call twice(?)}");
+                    var split = connection.prepareCall("{call split(?, ?, ?)}");
+                    var fill = connection.prepareCall("call fill(?, ?)")) {
+                for (int i = 0; i < 8; i++) {
+                    twice.registerOutParameter(1, Types.INTEGER);
+                    twice.setInt(2, i);
+                    twice.execute();
+                    assertThat(twice.getInt(1)).isEqualTo(2 * i);
+
+                    split.setInt(1, i);
+                    split.registerOutParameter(2, Types.INTEGER);
+                    split.registerOutParameter(3, Types.VARCHAR);
+                    split.setString(3, "c");
+                    split.execute();
+                    assertThat(split.getInt(2) + split.getString(3)).isEqualTo((i + 1) + "c!");
+
+                    fill.registerOutParameter(1, Types.INTEGER);
+                    fill.setInt(2, i);
+                    fill.execute();
+                    assertThat(fill.getInt(1)).isEqualTo(i + 2);
+                }
+            }
+        }
+    }
+
+    @Test
+    void theDriver_preparesAgain_afterAColumnWasAdded() throws SQLException {
+        try (var connection = connect()) {
+            run(connection, "create table grown(a int)");
+            try (var query = connection.prepareStatement("select * from grown")) {
+                for (int i = 0; i < 8; i++) {
+                    query.executeQuery().close();
+                }
+                run(connection, "alter table grown add b int");
+                try (var rows = query.executeQuery()) {
+                    assertThat(rows.getMetaData().getColumnCount()).isEqualTo(2);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package dev.mainstay.sql.type;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
+/// The columns of catalogs whose arrays have another element type in each row, such as
+/// `pg_attribute.attmissingval`. A value knows its element type; a text or bytes do not, so there
+/// is no input.
+final class AnyArrayCodec implements Codec {
+
+    private static Codec of(Object array) {
+        return new ArrayCodec(((PgArray) array).elementType());
+    }
+
+    private static SqlException noInput() {
+        return new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED, "cannot accept a value of type anyarray");
+    }
+
+    @Override
+    public Object parse(String text, int typmod, Formats formats) {
+        throw noInput();
+    }
+
+    @Override
+    public String format(Object value, Formats formats) {
+        return of(value).format(value, formats);
+    }
+
+    @Override
+    public Object decode(byte[] binary, int typmod) {
+        throw noInput();
+    }
+
+    @Override
+    public byte[] encode(Object value) {
+        return of(value).encode(value);
+    }
+
+    @Override
+    public int compare(Object a, Object b) {
+        if (((PgArray) a).elementType().oid() != ((PgArray) b).elementType().oid()) {
+            throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH, "cannot compare arrays of different element types");
+        }
+        return of(a).compare(a, b);
+    }
+
+    @Override
+    public int hash(Object value) {
+        return of(value).hash(value);
+    }
+}
