@@ -175,7 +175,9 @@ final class ModifiedRows implements Rows {
     private void checkOwn(byte[] key) {
         if (triggers != null) {
             triggers.checkOwn(key);
-        } else if (transaction.hasCodeWritten(key)) {
+        }
+        if ((triggers == null && transaction.hasCodeWritten(key))
+                || transaction.moves().endsInCode(key)) {
             throw TableWriter.changedByTrigger(plan.command() == Query.Command.DELETE ? 'd' : 'u');
         }
     }

@@ -107,9 +107,13 @@ final class RowLock {
     /// @param seen the revision that was read; 0 for this transaction's own write
     private Found follow(long seen, Strength strength) {
         long since = seen;
+        boolean mayKeepVersion = strength == Strength.KEY_SHARE;
         while (true) {
             boolean isWritten = transaction.hasJustWritten(key);
-            if (!isWritten && !lock(strength)) {
+            // FOR KEY SHARE waits only for FOR UPDATE, whose holder's changes all count.
+            mayKeepVersion =
+                    mayKeepVersion && !isWritten && transaction.lock(key, strength, Wait.NEVER);
+            if (!isWritten && !mayKeepVersion && !lock(strength)) {
                 return Found.BUSY;
             }
             var now = transaction.getNewest(key);
@@ -120,11 +124,7 @@ final class RowLock {
             }
             if (move == null && now != null) {
                 newest = now;
-                boolean isEnough =
-                        isSame
-                                || (since == seen
-                                        && strength == Strength.KEY_SHARE
-                                        && hasSameKeys(now));
+                boolean isEnough = isSame || (mayKeepVersion && since == seen && hasSameKeys(now));
                 return isEnough ? Found.UNCHANGED : Found.CHANGED;
             }
             if (now == null) {

@@ -242,7 +242,9 @@ final class TableWriter {
 
     /// Makes a unique key this transaction's own, or says that it is taken.
     private void claim(IndexKeys keys, @Nullable Object[] values, byte[] key) {
-        if (!isClaimed(keys, values, key) && owner(keys, key, false) != null) {
+        var owner = isClaimed(keys, values, key) ? null : owner(keys, key, false);
+        if (owner != null) {
+            transaction.writerLocks().checkNotSeenFree(key, owner);
             throw taken(keys, values);
         }
         transaction.expectAbsent(key);

@@ -105,11 +105,7 @@ final class Commit {
 
     private SqlException conflict() {
         return transaction.isolation() == Transaction.Isolation.SERIALIZABLE
-                ? new SqlException(
-                                SqlState.T_R_SERIALIZATION_FAILURE,
-                                "could not serialize access due to read/write dependencies among"
-                                        + " transactions")
-                        .withHint("The transaction might succeed if retried.")
+                ? Reliance.readsChanged()
                 : Reliance.broken("update");
     }
 

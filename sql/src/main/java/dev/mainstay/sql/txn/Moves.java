@@ -111,7 +111,7 @@ public final class Moves {
     /// Other rows may have had the key meanwhile and left notes of their own. So only the first
     /// note counts, and only if the row lasted until then.
     public @Nullable Move find(byte[] row, long since) {
-        long from = Math.max(since, transaction.views.seen().view().position().revision());
+        long from = Math.max(since, snapshotRevision());
         var now = replica.record(row);
         if (fresh.contains(row) || (now != null && Reliance.revision(now) <= from)) {
             return null;
@@ -128,6 +128,20 @@ public final class Moves {
                                             .hasLasted(Key.wrap(row), from, note.modRevision()));
             return new Move(isMoved ? note.value() : null, note.modRevision());
         }
+    }
+
+    /// Whether another transaction has changed the row since the statement's snapshot, and code
+    /// within the statement wrote the row last.
+    public boolean endsInCode(byte[] row) {
+        var own = transaction.buffer.get(row);
+        return own != null
+                && own.depth() > transaction.views.depth()
+                && !fresh.contains(row)
+                && Reliance.revision(replica.record(row)) > snapshotRevision();
+    }
+
+    private long snapshotRevision() {
+        return transaction.views.seen().view().position().revision();
     }
 
     private static byte[] key(byte[] row) {

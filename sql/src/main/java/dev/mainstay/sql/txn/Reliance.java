@@ -45,6 +45,15 @@ final class Reliance {
                 "could not serialize access due to concurrent " + change);
     }
 
+    /// The error of a SERIALIZABLE transaction whose reads another transaction has overwritten.
+    static SqlException readsChanged() {
+        return new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access due to read/write dependencies among"
+                                + " transactions")
+                .withHint("The transaction might succeed if retried.");
+    }
+
     /// First committer wins: whoever reads a fixed view may not change what changed behind it.
     ///
     /// @param known what the view shows of the key
@@ -52,7 +61,11 @@ final class Reliance {
             byte @Nullable [] record, byte @Nullable [] known, Transaction.Strength strength) {
         if (revision(record) != revision(known)
                 && (strength.mode() > Transaction.Strength.KEY_SHARE.mode() || record == null)) {
-            throw broken(record == null ? "delete" : "update");
+            // PostgreSQL names a deletion only to a statement that writes the row.
+            boolean isWriter =
+                    strength == Transaction.Strength.REMOVAL
+                            || strength == Transaction.Strength.REWRITE;
+            throw broken(record == null && isWriter ? "delete" : "update");
         }
     }
 
@@ -114,6 +127,13 @@ final class Reliance {
     void onRange(KeyRange range, long revision) {
         rangesAt = ranges.isEmpty() ? revision : Math.min(rangesAt, revision);
         ranges.add(range);
+    }
+
+    /// Whether the transaction has looked for this key, by itself or in a range.
+    boolean covers(byte[] key) {
+        var stored = Key.wrap(key);
+        return keys.containsKey(stored)
+                || ranges.stream().anyMatch(range -> range.contains(stored));
     }
 
     List<Expect> keys() {

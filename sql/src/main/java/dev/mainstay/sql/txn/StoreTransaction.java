@@ -28,7 +28,7 @@ final class StoreTransaction implements Transaction {
     final SessionLocks session;
     private final Isolation isolation;
     private final boolean isReadOnly;
-    private final WriteBuffer buffer = new WriteBuffer();
+    final WriteBuffer buffer = new WriteBuffer();
     private final FreshRanges fresh;
     private final Reliance reliance;
 
@@ -322,7 +322,7 @@ final class StoreTransaction implements Transaction {
     @Override
     public WriterLocks writerLocks() {
         return new WriterLocks(
-                this, replica, locks, k -> fresh.contains(k) || buffer.get(k) != null);
+                this, replica, locks, reliance, k -> fresh.contains(k) || buffer.get(k) != null);
     }
 
     @Override

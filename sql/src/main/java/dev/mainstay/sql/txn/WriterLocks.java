@@ -16,11 +16,18 @@ public final class WriterLocks {
     private final Transaction transaction;
     private final Replica replica;
     private final OwnLocks locks;
+    private final Reliance reliance;
 
     /// Whether the transaction has written a key, or the key lies in a range that it has made.
     private final Predicate<byte[]> isOwn;
 
-    WriterLocks(Transaction transaction, Replica replica, OwnLocks locks, Predicate<byte[]> isOwn) {
+    WriterLocks(
+            Transaction transaction,
+            Replica replica,
+            OwnLocks locks,
+            Reliance reliance,
+            Predicate<byte[]> isOwn) {
+        this.reliance = reliance;
         this.transaction = transaction;
         this.replica = replica;
         this.locks = locks;
@@ -55,6 +62,18 @@ public final class WriterLocks {
     /// Whether a stored key is hidden by the snapshot of REPEATABLE READ or SERIALIZABLE.
     public boolean isAfterSnapshot(byte[] key) {
         return hasFixedSnapshot() && !isOwn.test(key) && transaction.getCommitted(key) == null;
+    }
+
+    /// A SERIALIZABLE transaction that has found a unique key free must not learn from a duplicate
+    /// key error that a concurrent transaction took the key. It gets 40001, so that it tries again.
+    ///
+    /// @param row the key of the row that has the unique key now
+    public void checkNotSeenFree(byte[] key, byte[] row) {
+        if (transaction.isolation() == Isolation.SERIALIZABLE
+                && isAfterSnapshot(key)
+                && (reliance.covers(key) || reliance.covers(row))) {
+            throw Reliance.readsChanged();
+        }
     }
 
     /// Gives up REWRITE and REMOVAL of a row, unless this transaction has written the row.
