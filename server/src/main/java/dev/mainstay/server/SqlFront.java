@@ -76,6 +76,9 @@ final class SqlFront implements AutoCloseable {
     /// In which this node led when somebody looked last, or 0. One timer's thread only.
     private long term;
 
+    /// Whether this node has checked the catalog. The thread of [#look] only.
+    private boolean isCatalogChecked;
+
     private SqlFront(
             Gateway gateway,
             LeaderLink link,
@@ -270,6 +273,7 @@ final class SqlFront implements AutoCloseable {
             chronicle.look(settings());
             limitSlots();
             tidy();
+            repairCatalog();
         } catch (SqlException e) {
             LOG.debug("rows of dropped tables are deleted later", e);
         }
@@ -287,6 +291,14 @@ final class SqlFront implements AutoCloseable {
             }
         } catch (SqlException e) {
             LOG.debug("sessions are looked after later", e);
+        }
+    }
+
+    /// Once is enough when no member is left that can damage the catalog.
+    private void repairCatalog() {
+        if (!isCatalogChecked && formats.allows(Feature.FENCED_LOCKS)) {
+            SqlEngine.repair(database, new CatalogStore()).forEach(LOG::warn);
+            isCatalogChecked = true;
         }
     }
 

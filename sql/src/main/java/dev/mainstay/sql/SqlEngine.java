@@ -13,11 +13,13 @@ import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogChangedException;
+import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.system.SystemCatalog;
 import dev.mainstay.sql.change.Slots;
 import dev.mainstay.sql.change.TableChanges;
+import dev.mainstay.sql.ddl.CatalogRepair;
 import dev.mainstay.sql.ddl.DdlContext;
 import dev.mainstay.sql.ddl.DdlExecutor;
 import dev.mainstay.sql.error.Notice;
@@ -87,6 +89,11 @@ public final class SqlEngine implements Engine {
         this.slots = new Slots(database);
     }
 
+    /// See [CatalogRepair].
+    public static List<String> repair(Database database, CatalogStore catalog) {
+        return CatalogRepair.run(database, catalog);
+    }
+
     /// Counts a sequence for another node that asks; see [Counting#answer].
     public byte[] count(byte[] question) {
         return sequences.answer(question);
@@ -153,14 +160,24 @@ public final class SqlEngine implements Engine {
         }
         var catalog = work.env().catalog();
         var schemas = new LinkedHashSet<Integer>();
-        var context = new AnalyzerContext(catalog, work.env().formats(), types, variables);
+        var named = new LinkedHashSet<Integer>();
+        var context =
+                new AnalyzerContext(catalog, work.env().formats(), types, variables)
+                        .withRelations(named::add);
         var analyzer =
                 new Analyzer(
                         context.withSchemas(schema -> {
                             AccessControl.checkSchema(work.env(), catalog, schema);
                             schemas.add(schema);
                         }));
-        var query = analyzer.analyze(statement);
+        Query query;
+        try {
+            query = analyzer.analyze(statement);
+        } catch (SqlException e) {
+            // DDL that is under way may be about to add what is missing.
+            var _ = TableLocks.forReading(named, catalog).take(work.transaction(), true);
+            throw e;
+        }
         var columns = columns(Planner.columns(query), catalog);
         var accesses = AccessControl.accesses(query, catalog);
         try {

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.Access;
 import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
@@ -26,7 +27,15 @@ record TableLocks(List<Lock> locks) {
                         .toList());
     }
 
-    static boolean isShared(int oid, CatalogView catalog) {
+    static TableLocks forReading(Collection<Integer> relations, CatalogView catalog) {
+        return new TableLocks(
+                relations.stream()
+                        .filter(oid -> isShared(oid, catalog))
+                        .map(oid -> new Lock(oid, TableLock.ACCESS_SHARE))
+                        .toList());
+    }
+
+    private static boolean isShared(int oid, CatalogView catalog) {
         var relation = catalog.relation(oid);
         return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0
                 && relation != null

@@ -37,7 +37,7 @@ class IsolationTest {
             """;
 
     @ParameterizedTest
-    @ValueSource(strings = {"isolation", "locking-clauses", "recheck"})
+    @ValueSource(strings = {"isolation", "locking-clauses", "recheck", "locks", "concurrent-ddl"})
     void answers_areThoseOfPostgres(String file) throws Exception {
         var expected = read(file);
         var found = new ArrayList<String>();
@@ -115,10 +115,10 @@ class IsolationTest {
             }
         }
 
-        /// Until it has answered, or one more waits for a lock than before.
+        /// Until it has answered, or waits for a lock.
         private boolean isWaiting(Speaker speaker) {
             while (!speaker.isDone()) {
-                if (waiters() > waiting.size()) {
+                if (!sessions.blockers(speaker.session.processId()).isEmpty()) {
                     return true;
                 }
                 Thread.onSpinWait();
@@ -126,23 +126,14 @@ class IsolationTest {
             return false;
         }
 
-        private int waiters() {
-            var answer = observer.ask("select count(distinct pid) from pg_locks where not granted");
-            return Integer.parseInt(answer.substring(0, answer.indexOf('\n')));
-        }
-
         /// Lets those answer whose wait is over.
         private void settle() {
             for (var name : List.copyOf(waiting)) {
-                if (!isStillWaiting(name)) {
+                if (!isWaiting(speaker(name))) {
                     waiting.remove(name);
                     goOn(name);
                 }
             }
-        }
-
-        private boolean isStillWaiting(String name) {
-            return !speaker(name).isDone() && waiters() == waiting.size();
         }
 
         private Speaker speaker(String name) {

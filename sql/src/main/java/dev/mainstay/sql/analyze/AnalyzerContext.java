@@ -13,19 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// @param variables of the function in whose code it stands, or null
 /// @param schemas told of each schema that the statement itself names, not a view or default behind
 ///   it
+/// @param relations told of each table and view whose name is looked up
 public record AnalyzerContext(
         CatalogView catalog,
         Formats formats,
         @Nullable List<Integer> parameterTypes,
         @Nullable Variables variables,
-        IntConsumer schemas) {
+        IntConsumer schemas,
+        IntConsumer relations) {
 
     public AnalyzerContext(
             CatalogView catalog,
             Formats formats,
             @Nullable List<Integer> parameterTypes,
             @Nullable Variables variables) {
-        this(catalog, formats, parameterTypes, variables, _ -> {});
+        this(catalog, formats, parameterTypes, variables, _ -> {}, _ -> {});
     }
 
     public AnalyzerContext(
@@ -39,6 +41,10 @@ public record AnalyzerContext(
     }
 
     public AnalyzerContext withSchemas(IntConsumer told) {
-        return new AnalyzerContext(catalog, formats, parameterTypes, variables, told);
+        return new AnalyzerContext(catalog, formats, parameterTypes, variables, told, relations);
+    }
+
+    public AnalyzerContext withRelations(IntConsumer told) {
+        return new AnalyzerContext(catalog, formats, parameterTypes, variables, schemas, told);
     }
 }

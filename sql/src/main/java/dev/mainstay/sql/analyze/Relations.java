@@ -64,6 +64,7 @@ final class Relations {
                             "\"" + relation.name() + "\" is a composite type")
                     .at(location);
         }
+        analysis.context.relations().accept(relation.oid());
         return relation;
     }
 

@@ -52,6 +52,13 @@ final class ObjectLocks {
         } else {
             editor.lock(relation, Strength.NO_KEY_UPDATE);
         }
+        if (mode == TableLock.SHARE_ROW_EXCLUSIVE
+                && editor.current(relation) instanceof Relation present) {
+            // A new foreign key leaves the referenced table as it is. Its new revision tells
+            // writers
+            // with an older snapshot, who do not know of the key.
+            editor.put(present);
+        }
     }
 
     /// Waits for all that change the object or begin to refer to it.

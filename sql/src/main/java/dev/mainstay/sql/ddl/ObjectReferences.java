@@ -17,11 +17,14 @@ import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.system.Dependencies;
+import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The stored objects that one catalog object needs: its schema and owner, the types, functions and
@@ -30,25 +33,44 @@ final class ObjectReferences {
     private final Snapshot catalog;
     private final Map<Key, CatalogObject> found = new LinkedHashMap<>();
 
+    private final Set<Node> missing = new LinkedHashSet<>();
+
     private ObjectReferences(Snapshot catalog) {
         this.catalog = catalog;
     }
 
     /// By their keys. Objects that `catalog` lacks are left out.
     static Map<Key, CatalogObject> of(CatalogObject object, Snapshot catalog) {
+        return find(object, catalog).found;
+    }
+
+    /// What the object needs and `catalog` lacks.
+    static Set<Node> missing(CatalogObject object, Snapshot catalog) {
+        return find(object, catalog).missing;
+    }
+
+    private static ObjectReferences find(CatalogObject object, Snapshot catalog) {
         var references = new ObjectReferences(catalog);
         for (var edge : Dependencies.of(object, catalog)) {
-            references.add(edge.on().catalog(), edge.on().object());
+            // The other kinds of edges lead to the object itself.
+            if (edge.type() == 'n' || edge.on().catalog() == BuiltIn.CLASS_RELATION) {
+                references.add(edge.on().catalog(), edge.on().object());
+            }
         }
         references.addOthers(object);
         references.found.remove(object.key());
-        return references.found;
+        return references;
     }
 
     /// What `pg_depend` does not list.
     private void addOthers(CatalogObject object) {
         switch (object) {
-            case Relation relation -> role(relation.owner());
+            case Relation relation -> {
+                role(relation.owner());
+                relation.columns().stream()
+                        .filter(column -> !column.isDropped())
+                        .forEach(column -> add(BuiltIn.CLASS_TYPE, column.type()));
+            }
             case UserType type -> role(type.owner());
             case Routine routine -> role(routine.owner());
             case Extension extension -> role(extension.owner());
@@ -86,6 +108,9 @@ final class ObjectReferences {
 
     private void add(int kind, int oid) {
         var object = container(kind, oid);
+        if (object == null && (isUsers(oid) || (kind == BuiltIn.CLASS_NAMESPACE && oid != 0))) {
+            missing.add(new Node(kind, oid, 0));
+        }
         if (object != null && found.put(object.key(), object) == null) {
             switch (object) {
                 case Relation relation -> add(BuiltIn.CLASS_NAMESPACE, relation.namespace());
@@ -110,7 +135,7 @@ final class ObjectReferences {
                     .findFirst()
                     .orElse(null);
         }
-        if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
+        if (!isUsers(oid)) {
             return null;
         }
         return switch (kind) {
@@ -145,5 +170,9 @@ final class ObjectReferences {
             }
         }
         return null;
+    }
+
+    private static boolean isUsers(int oid) {
+        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0;
     }
 }

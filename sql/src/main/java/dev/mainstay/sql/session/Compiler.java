@@ -39,8 +39,8 @@ final class Compiler {
     Compiled compile(Source source, List<Integer> types, @Nullable Variables variables) {
         var planned = planned(source.statement());
         while (planned != null) {
-            var compiled = plan(source, planned, types, variables);
-            if (lockTables(Objects.requireNonNull(compiled.prepared()))) {
+            var compiled = tryToPlan(source, planned, types, variables);
+            if (compiled != null && lockTables(Objects.requireNonNull(compiled.prepared()))) {
                 return compiled;
             }
         }
@@ -66,6 +66,24 @@ final class Compiler {
             case DeclareCursorStmt declare -> declare.query();
             default -> null;
         };
+    }
+
+    /// Null if the statement has failed in a catalog that is out of date since it has its locks.
+    private @Nullable Compiled tryToPlan(
+            Source source, Statement planned, List<Integer> types, @Nullable Variables variables) {
+        long before = context.statement();
+        try {
+            return plan(source, planned, types, variables);
+        } catch (SqlException e) {
+            if (context.statement() == before || !e.state().code().startsWith("42")) {
+                throw e;
+            }
+            long epoch = context.view().epoch();
+            if (context.renewView() && epoch != context.view().epoch()) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     private Compiled plan(

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
@@ -111,8 +110,8 @@ public final class TablesInUse {
             return true;
         }
         var seen = transaction.getCommitted(descriptor);
-        var now = Row.of(replica.record(descriptor));
-        return seen == null ? now == null : seen.isSame(now);
+        return (seen == null ? 0 : seen.revision())
+                == Reliance.revision(replica.record(descriptor));
     }
 
     /// A statement has just taken a snapshot.

@@ -1,0 +1,157 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogChangedException;
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.SessionCatalog;
+import dev.mainstay.sql.catalog.Snapshot;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.catalog.system.Dependencies.Node;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Transaction;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Mends what concurrent DDL could leave in a build without [ObjectLocks]: objects whose schema,
+/// owner or grantee was dropped while they were made. The schema or role comes back under its oid
+/// and a new name. An object that lacks a type, function or table is only reported.
+public final class CatalogRepair {
+    /// A schema's name before a dot, as stored SQL has it.
+    private static final String QUALIFIER = "(?:\"(?:[^\"]|\"\")+\"|[\\p{L}\\p{N}_$]+)\\.";
+
+    private final CatalogEditor editor;
+    private final Snapshot catalog;
+    private final List<String> report = new ArrayList<>();
+    private final Set<Node> restored = new HashSet<>();
+
+    private CatalogRepair(CatalogEditor editor) {
+        this.editor = editor;
+        this.catalog = editor.original();
+    }
+
+    /// Runs in a transaction of its own, on the leader. Answers a sentence for each finding.
+    public static List<String> run(Database database, CatalogStore store) {
+        var session = new SessionCatalog(store);
+        while (true) {
+            var transaction = database.begin(Transaction.Isolation.READ_COMMITTED, false, 1_000);
+            CatalogRepair repair;
+            try {
+                transaction.beginStatement(false);
+                var before = session.snapshot(transaction);
+                repair =
+                        new CatalogRepair(
+                                new CatalogEditor(database, transaction, session, before));
+                before.objects().forEach(repair::check);
+            } catch (RuntimeException e) {
+                database.rollback(transaction);
+                if (e instanceof CatalogChangedException) {
+                    continue;
+                }
+                throw e;
+            }
+            database.commit(transaction);
+            return repair.report;
+        }
+    }
+
+    private void check(CatalogObject object) {
+        for (var missing : ObjectReferences.missing(object, catalog)) {
+
+            if (missing.catalog() == BuiltIn.CLASS_ROLE) {
+                restoreRole(missing);
+            } else if (missing.catalog() == BuiltIn.CLASS_NAMESPACE && !name(object).isEmpty()) {
+                restoreSchema(missing);
+            } else if (!name(object).isEmpty()) {
+                report.add(
+                        "%s refers to the dropped object %s, and may keep pg_dump from working: drop it and create it again"
+                                .formatted(
+                                        name(object), Integer.toUnsignedString(missing.object())));
+            }
+        }
+    }
+
+    private static String name(CatalogObject object) {
+        return switch (object) {
+            case Relation relation -> "relation \"" + relation.name() + "\"";
+            case UserType type -> "type \"" + type.name() + "\"";
+            case Routine routine -> "function \"" + routine.name() + "\"";
+            case Extension extension -> "extension \"" + extension.name() + "\"";
+            default -> "";
+        };
+    }
+
+    private void restoreRole(Node missing) {
+        if (restored.add(missing)) {
+            var name = "lost_role_" + Integer.toUnsignedString(missing.object());
+            editor.put(
+                    new Role(
+                            missing.object(),
+                            name,
+                            false,
+                            false,
+                            true,
+                            false,
+                            false,
+                            false,
+                            false,
+                            -1,
+                            null,
+                            null));
+            report.add("a dropped role was still in use, and is back as " + name);
+        }
+    }
+
+    private void restoreSchema(Node missing) {
+        if (!restored.add(missing)) {
+            return;
+        }
+        var name = "lost_schema_" + Integer.toUnsignedString(missing.object());
+        editor.put(new Namespace(missing.object(), name, BuiltIn.SUPERUSER));
+        report.add("a dropped schema still had objects, and is back as " + name);
+        for (var object : List.copyOf(editor.objects())) {
+            if (!(object instanceof Relation relation)) {
+                continue;
+            }
+            var draft = new RelationDraft(relation);
+            boolean isConcerned = false;
+            for (var needed : ObjectReferences.of(relation, catalog).values()) {
+                if (needed instanceof Relation other && other.namespace() == missing.object()) {
+                    requalify(draft, other.name(), name);
+                    isConcerned = true;
+                }
+            }
+            if (isConcerned) {
+                editor.put(draft.build());
+            }
+        }
+    }
+
+    /// Defaults and views name sequences and tables with the old name of their schema.
+    private static void requalify(RelationDraft draft, String relation, String schema) {
+        var named =
+                Pattern.compile(
+                        QUALIFIER + "(?=\"?" + Pattern.quote(relation) + "(?![\\p{L}\\p{N}_$]))");
+        var qualifier = Matcher.quoteReplacement(schema + ".");
+        if (draft.definition != null) {
+            draft.definition = named.matcher(draft.definition).replaceAll(qualifier);
+        }
+        draft.columns.replaceAll(column -> {
+            var changed = new ColumnDraft(column);
+            if (changed.defaultText != null) {
+                changed.defaultText = named.matcher(changed.defaultText).replaceAll(qualifier);
+            }
+            return changed.build();
+        });
+    }
+}

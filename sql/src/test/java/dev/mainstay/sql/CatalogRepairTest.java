@@ -1,0 +1,114 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.SessionCatalog;
+import dev.mainstay.sql.catalog.Snapshot;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.StoreDatabase;
+import dev.mainstay.sql.txn.Transaction.Isolation;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Catalogs as concurrent DDL could leave them in an earlier build.
+class CatalogRepairTest {
+    private final StoreDatabase database = MemoryReplica.database();
+    private final CatalogStore store = new CatalogStore();
+    private final Sessions sessions = new Sessions(database, store, new SqlEngine(database), 0, 10);
+    private final TextClient client = new TextClient();
+    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+
+    @AfterEach
+    void close() {
+        session.close();
+        sessions.close();
+    }
+
+    private String ask(String text) {
+        return client.ask(session, text);
+    }
+
+    /// Drops one object and nothing that depends on it.
+    private void dropAlone(Function<Snapshot, @Nullable CatalogObject> finder) {
+        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+        transaction.beginStatement(true);
+        var catalog = new SessionCatalog(store);
+        var before = catalog.snapshot(transaction);
+        new CatalogEditor(database, transaction, catalog, before)
+                .drop(Objects.requireNonNull(finder.apply(before)));
+        database.commit(transaction);
+    }
+
+    @Test
+    void aSoundCatalog_isLeftAlone() {
+        var made =
+                ask(
+"""
+create extension pgcrypto; create role clerk; create type mood as enum ('ok');
+create domain small as int check (value < 5);
+create type pair as (a small, b mood[]);
+create table t (id serial primary key, p pair, up int references t,
+  d bytea default digest('a', 'md5'));
+create function f(t) returns setof pair language sql as 'select $1.p';
+create view v as select id, p, f(t) from t group by id;
+create index on t ((id + 1));
+create table u (r t, rs t[], v v); create temp table scratch (id int);
+grant select on v to clerk, public; comment on column t.id is 'key';
+alter default privileges grant select on tables to clerk;
+alter role all set work_mem = '8MB'
+""");
+        long before = database.lsn();
+
+        assertThat(made).doesNotContain("!");
+        assertThat(SqlEngine.repair(database, store)).isEmpty();
+        assertThat(database.lsn()).isEqualTo(before);
+    }
+
+    @Test
+    void aTableWithoutSchemaAndOwner_canBeUsedAgain() {
+        ask("create role clerk; create schema app; create table app.t (id serial, v text)");
+        ask("alter table app.t owner to clerk; create view app.v as select t.v from app.t");
+        dropAlone(catalog -> catalog.namespace("app"));
+        dropAlone(catalog -> catalog.role("clerk"));
+        ask("create schema app");
+
+        assertThat(SqlEngine.repair(database, store)).hasSize(2);
+
+        var schema =
+                ask("select schemaname from pg_tables where tableowner like 'lost_role_%'")
+                        .lines()
+                        .findFirst()
+                        .orElseThrow();
+        assertThat(ask("insert into " + schema + ".t (v) values ('a') returning id"))
+                .startsWith("1\n");
+        assertThat(ask("table " + schema + ".v")).startsWith("a\n");
+        assertThat(SqlEngine.repair(database, store)).isEmpty();
+    }
+
+    @Test
+    void aTableWithoutItsType_isReported_andCanBeDropped() {
+        ask("create type mood as enum ('ok'); create table t (m mood)");
+        dropAlone(catalog ->
+                catalog.objects().stream()
+                        .filter(UserType.class::isInstance)
+                        .findFirst()
+                        .orElse(null));
+
+        assertThat(SqlEngine.repair(database, store))
+                .singleElement()
+                .asString()
+                .startsWith("relation \"t\" refers to");
+        assertThat(ask("drop table t")).isEqualTo("DROP TABLE\n");
+        assertThat(SqlEngine.repair(database, store)).isEmpty();
+    }
+}
