@@ -55,6 +55,12 @@ final class Connection implements Runnable {
     private volatile boolean isEnding;
     private long patience;
 
+    /// Volatile: written by the connection's thread when the client is let in, read by the timer.
+    private volatile @Nullable ClientSocket admitted;
+
+    /// When the timer last found no statement running, or looked for the client.
+    private long checked = begun;
+
     Connection(Socket socket, PgPort port, Sessions sessions, MessageRoom room) throws IOException {
         this.socket = socket;
         this.port = port;
@@ -138,6 +144,8 @@ final class Connection implements Runnable {
         }
         var login = login(startup, role, address);
         in.trust();
+        var incoming = new ClientSocket(socket, in.source());
+        in.continueWith(incoming);
         isIn = true;
         if (!isContentWithAnyNode(startup)) {
             port.awaitLeader();
@@ -150,7 +158,8 @@ final class Connection implements Runnable {
                 reportSettings(session);
                 out.begin('K').putInt(session.processId()).putInt(key).finish();
                 ready(session);
-                new Conversation(session).run();
+                admitted = incoming;
+                new Conversation(session, incoming).run();
             } finally {
                 port.forget(session.processId());
             }
@@ -178,6 +187,28 @@ final class Connection implements Runnable {
     void endIfLate(long now) {
         if (!isIn && now - begun > ENTRANCE_NANOS) {
             close();
+        }
+    }
+
+    /// Ends a running statement whose client is gone, looking as often as the session's
+    /// `client_connection_check_interval` says. Called by the timer only; never blocks.
+    void checkClient(long now) {
+        var incoming = admitted;
+        var session = client.session();
+        if (incoming == null || session == null || !writing.isLocked()) {
+            checked = now;
+            return;
+        }
+        long millis = session.settings().number("client_connection_check_interval");
+        if (millis > 0 && now - checked >= TimeUnit.MILLISECONDS.toNanos(millis)) {
+            checked = now;
+            Thread.ofVirtual()
+                    .name("sql-check")
+                    .start(() -> {
+                        if (incoming.isGone()) {
+                            session.terminate();
+                        }
+                    });
         }
     }
 
@@ -318,11 +349,13 @@ final class Connection implements Runnable {
 
         private final Session session;
         private final Messages messages;
+        private final ClientSocket incoming;
 
         /// After an error everything up to the next Sync is left out.
         private boolean isSkipping;
 
-        private Conversation(Session session) {
+        private Conversation(Session session, ClientSocket incoming) {
+            this.incoming = incoming;
             this.session = session;
             this.messages = new Messages(session, client, in, out);
         }
@@ -359,8 +392,9 @@ final class Connection implements Runnable {
             long wanted = session.patienceMillis();
             if (wanted != patience) {
                 patience = wanted;
-                socket.setSoTimeout((int) wanted);
+                incoming.setTimeout((int) wanted);
             }
+            incoming.applyKeepalives(session.settings());
             writing.unlock();
             try {
                 return in.message();

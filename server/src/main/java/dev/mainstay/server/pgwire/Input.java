@@ -60,6 +60,10 @@ final class Input {
         return taken;
     }
 
+    InputStream source() {
+        return stream;
+    }
+
     /// From now on the client is read through this.
     void continueWith(InputStream other) {
         stream = other;

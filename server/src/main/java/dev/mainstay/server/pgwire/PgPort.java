@@ -262,11 +262,15 @@ public final class PgPort implements AutoCloseable {
         sessions.renewLocks();
     }
 
-    /// Ends connections whose clients do not say who they are. To be called now and then.
+    /// Ends connections whose clients do not say who they are, or are gone. To be called now and
+    /// then.
     ///
     /// @param now by [System#nanoTime]
     public void endLate(long now) {
-        connections.forEach(connection -> connection.endIfLate(now));
+        for (var connection : connections) {
+            connection.endIfLate(now);
+            connection.checkClient(now);
+        }
     }
 
     /// Tells idle clients whether this node leads now; others hear it after their statement.

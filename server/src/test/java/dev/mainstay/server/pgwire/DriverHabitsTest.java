@@ -1,12 +1,15 @@
 package dev.mainstay.server.pgwire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,34 @@ class DriverHabitsTest {
     }
 
     @Test
+    void aValueThatIsNotSupported_isWarnedOf_andNotTaken() throws SQLException {
+        try (var connection = connect();
+                var statement = connection.createStatement()) {
+            statement.execute("set standard_conforming_strings = off");
+            assertThat(statement.getWarnings().getMessage()).contains("stays \"on\"");
+            assertThat(column(connection, "show standard_conforming_strings"))
+                    .containsExactly("on");
+        }
+    }
+
+    @Test
+    void aStatement_ends_whenItsClientIsGone() throws SQLException {
+        try (var gone = connect();
+                var other = connect()) {
+            run(gone, "set client_connection_check_interval = 1; set tcp_keepalives_idle = 60");
+            run(gone, "select pg_advisory_lock(4711)");
+            // The driver closes its socket when this time is over.
+            gone.setNetworkTimeout(Runnable::run, 200);
+            assertThatThrownBy(() -> run(gone, "select pg_sleep(3600)"))
+                    .isInstanceOf(SQLException.class);
+            while (column(other, "select pg_try_advisory_lock(4711)").contains(false)) {
+                server.endLate(System.nanoTime());
+            }
+            assertThat(column(other, "select pg_advisory_unlock(4711)")).containsExactly(true);
+        }
+    }
+
+    @Test
     void theDriver_preparesAgain_afterAColumnWasAdded() throws SQLException {
         try (var connection = connect()) {
             run(connection, "create table grown(a int)");
@@ -87,5 +118,16 @@ class DriverHabitsTest {
                 }
             }
         }
+    }
+
+    private static List<Object> column(Connection connection, String sql) throws SQLException {
+        var values = new ArrayList<Object>();
+        try (var statement = connection.createStatement();
+                var rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                values.add(rows.getObject(1));
+            }
+        }
+        return values;
     }
 }

@@ -96,7 +96,7 @@ public record Relation(
     /// @param events letters of i INSERT, u UPDATE, d DELETE, t TRUNCATE
     /// @param columns of UPDATE OF; empty for all
     /// @param condition of WHEN as SQL over `old` and `new`, or null
-    /// @param enabled O yes, A always, R and D no
+    /// @param enabled O usually, R where `session_replication_role` is replica, A always, D never
     /// @param isConstraint whether it can be deferred, as `isDeferrable` and `isDeferred` say
     /// @param oldTable under which name its function finds all rows that the statement changed, as
     ///   they were, or null; `newTable` likewise as they are
@@ -136,8 +136,8 @@ public record Relation(
             return oldTable != null || newTable != null;
         }
 
-        public boolean isEnabled() {
-            return enabled == 'O' || enabled == 'A';
+        public boolean isEnabled(boolean isReplica) {
+            return enabled == 'A' || enabled == (isReplica ? 'R' : 'O');
         }
     }
 

@@ -5,6 +5,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.type.Formats;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ public final class CopyReader implements Rows {
     private final List<CopyColumn> columns;
     private final Formats formats;
     private final @Nullable Object[] row;
+    private final Charset charset;
     private final LineReader lines;
     private final FieldReader fields;
     private final @Nullable BinaryReader binary;
@@ -41,8 +44,12 @@ public final class CopyReader implements Rows {
         this.columns = columns;
         this.formats = formats;
         this.row = new @Nullable Object[columns.size()];
-        this.lines = new LineReader(source, options);
-        this.fields = new FieldReader(options);
+        boolean isConverted = Utf8Source.isNeededFor(options.charset());
+        this.charset = isConverted ? StandardCharsets.UTF_8 : options.charset();
+        this.lines =
+                new LineReader(
+                        isConverted ? new Utf8Source(source, options.charset()) : source, options);
+        this.fields = new FieldReader(options, charset);
         this.binary = options.isBinary() ? new BinaryReader(source) : null;
     }
 
@@ -53,6 +60,11 @@ public final class CopyReader implements Rows {
         }
         if (!hasBegun) {
             hasBegun = true;
+            // In a dump, which is text without a header, U+FEFF belongs to the first value.
+            if (charset.equals(StandardCharsets.UTF_8)
+                    && (options.isCsv() || options.header() != Header.NONE)) {
+                lines.skipByteOrderMark();
+            }
             if (options.header() != Header.NONE && lines.next()) {
                 checkHeader();
             }
@@ -112,6 +124,8 @@ public final class CopyReader implements Rows {
     }
 
     private void checkHeader() {
+        // A file in another encoding may look like one long header.
+        fields.text(lines.buffer(), lines.from(), lines.to());
         if (options.header() != Header.MATCH) {
             return;
         }
@@ -161,7 +175,7 @@ public final class CopyReader implements Rows {
             return text;
         }
         int length = Math.max(0, lines.to() - lines.from());
-        var shown = new String(lines.buffer(), lines.from(), length, options.charset());
+        var shown = new String(lines.buffer(), lines.from(), length, charset).replace('\0', ' ');
         return text + ": \"" + cut(shown) + "\"";
     }
 

@@ -2,7 +2,10 @@ package dev.mainstay.sql.copy;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,9 +25,9 @@ final class FieldReader {
 
     private int length;
 
-    FieldReader(CopyOptions options) {
+    FieldReader(CopyOptions options, Charset charset) {
         this.options = options;
-        this.charset = options.charset();
+        this.charset = charset;
     }
 
     /// The fields of the line, valid until the next call.
@@ -159,17 +162,28 @@ final class FieldReader {
         scratch[length++] = c;
     }
 
-    private String text(byte[] bytes, int from, int to) {
+    /// 22021 unless the bytes are text of the encoding.
+    String text(byte[] bytes, int from, int to) {
         var text = new String(bytes, from, to - from, charset);
         if (text.indexOf(REPLACEMENT) >= 0 || text.indexOf('\0') >= 0) {
-            var again = text.getBytes(charset);
-            if (text.indexOf('\0') >= 0
-                    || !Arrays.equals(again, 0, again.length, bytes, from, to)) {
-                throw new SqlException(
-                        SqlState.CHARACTER_NOT_IN_REPERTOIRE,
-                        "invalid byte sequence for encoding \"" + charset.name() + "\"");
+            var in = ByteBuffer.wrap(bytes, from, to - from);
+            boolean isBroken =
+                    charset.newDecoder().decode(in, CharBuffer.allocate(to - from), true).isError();
+            if (isBroken || text.indexOf('\0') >= 0) {
+                throw invalidBytes(charset, isBroken ? bytes[in.position()] & 0xFF : 0);
             }
         }
         return text;
+    }
+
+    static SqlException invalidBytes(Charset charset, int first) {
+        var name = charset.equals(StandardCharsets.UTF_8) ? "UTF8" : charset.name();
+        return new SqlException(
+                        SqlState.CHARACTER_NOT_IN_REPERTOIRE,
+                        "invalid byte sequence for encoding \"%s\": 0x%02x".formatted(name, first))
+                .withHint(
+                        first == 0 || first >= 0xFE
+                                ? "The data may be UTF-16. Convert it to UTF-8."
+                                : "Name the encoding of the data with the option ENCODING.");
     }
 }

@@ -62,6 +62,17 @@ final class LineReader {
         return number;
     }
 
+    /// Skips UTF-8's byte order mark, with which spreadsheets begin a file. Before the first line.
+    void skipByteOrderMark() {
+        for (int mark : new int[] {0xEF, 0xBB, 0xBF}) {
+            if (!has() || buffer[next] != (byte) mark) {
+                next = 0;
+                return;
+            }
+            next++;
+        }
+    }
+
     /// Moves to the next line; false at the end of the data.
     boolean next() {
         if (isOver) {

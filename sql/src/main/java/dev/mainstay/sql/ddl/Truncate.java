@@ -52,7 +52,7 @@ final class Truncate {
 
     private void fire(Relation table, boolean isBefore) {
         for (var trigger : table.triggers()) {
-            if (trigger.isEnabled()
+            if (trigger.isEnabled(ddl.context.env().isReplicaSession())
                     && trigger.isBefore() == isBefore
                     && trigger.events().indexOf('t') >= 0) {
                 ddl.context

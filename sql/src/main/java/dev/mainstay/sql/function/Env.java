@@ -29,6 +29,12 @@ public interface Env {
     /// A setting as SHOW prints it, or null if there is none of that name.
     @Nullable String setting(String name);
 
+    /// Whether the session applies changes that were checked elsewhere, so that ordinary triggers
+    /// and foreign keys rest.
+    default boolean isReplicaSession() {
+        return "replica".equals(setting("session_replication_role"));
+    }
+
     /// As SET does, null being the default; answers the new value.
     String set(String name, @Nullable String value, boolean isLocal);
 

@@ -286,6 +286,11 @@ final class SessionState implements Backend, Settings.Session {
         return context.node.catalog().system();
     }
 
+    @Override
+    public void warn(String message) {
+        context.warn(SqlState.WARNING, message);
+    }
+
     private static String onOff(boolean isOn) {
         return isOn ? "on" : "off";
     }

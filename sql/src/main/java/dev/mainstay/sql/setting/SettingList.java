@@ -167,9 +167,15 @@ public final class SettingList {
                 boot == null ? "" : boot,
                 row.text("category"),
                 row.text("short_desc"),
-                IDLE.matcher(name).matches() && !OF_CLUSTER.contains(name)
-                        ? "Has no effect in Mainstay."
-                        : row.optional("extra_desc"));
+                extra(name, row));
+    }
+
+    private static @Nullable String extra(String name, Seed.Row row) {
+        if (IDLE.matcher(name).matches() && !OF_CLUSTER.contains(name)) {
+            return SettingEffects.NO_EFFECT;
+        }
+        var remark = SettingEffects.remark(name, Setting.Context.of(row.text("context")));
+        return remark == null ? row.optional("extra_desc") : remark;
     }
 
     private static double bound(@Nullable String text) {

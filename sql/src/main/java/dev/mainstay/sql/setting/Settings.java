@@ -38,6 +38,9 @@ public final class Settings {
             return Map.of();
         }
 
+        /// Tells the client that a value was not taken.
+        default void warn(String message) {}
+
         /// Looks at a new value, already checked by type. Answers it as it shall be kept, or null
         /// if the session keeps it itself.
         @Nullable String accept(Setting setting, String value, boolean isLocal);
@@ -99,7 +102,9 @@ public final class Settings {
             return null;
         }
         var ofAll = session.ofAll().get(key);
-        return ofAll == null ? setting.initial() : Reading.read(setting, key, ofAll);
+        return ofAll == null || SettingEffects.fixedValue(key) != null
+                ? setting.initial()
+                : Reading.read(setting, key, ofAll);
     }
 
     /// A parameter that exists.
@@ -152,11 +157,21 @@ public final class Settings {
             return;
         }
         var read = Reading.read(setting, name, value);
-        var checked = Checks.check(setting, name, read, get(key));
+        var checked = supported(setting, Checks.check(setting, name, read, get(key)));
         var kept = session.accept(setting, checked, isLocal);
         if (kept != null) {
             put(key, kept, isLocal);
         }
+    }
+
+    private String supported(Setting setting, String value) {
+        var fixed = SettingEffects.fixedValue(setting.name());
+        if (fixed != null && !fixed.equalsIgnoreCase(value.replace("\"", ""))) {
+            session.warn(
+                    "parameter \"%s\" stays \"%s\": \"%s\" is not supported"
+                            .formatted(setting.name(), fixed, value));
+        }
+        return fixed == null ? value : fixed;
     }
 
     private void reset(Setting setting, boolean isLocal) {
@@ -283,7 +298,8 @@ public final class Settings {
         } else {
             var read = Reading.read(setting, name, value);
             defaults.put(
-                    SettingList.key(name), Checks.check(setting, name, read, get(setting.name())));
+                    SettingList.key(name),
+                    supported(setting, Checks.check(setting, name, read, get(setting.name()))));
         }
         changed();
     }

@@ -119,7 +119,9 @@ final class ForeignKeys {
                 }
             }
         }
-        return new Involved(own, references);
+        boolean isResting =
+                (!own.isEmpty() || !references.isEmpty()) && execution.env().isReplicaSession();
+        return isResting ? new Involved(List.of(), List.of()) : new Involved(own, references);
     }
 
     void inserted(TableLayout layout, @Nullable Object[] row) {

@@ -81,7 +81,7 @@ final class TableTriggers {
         this.whole = whole;
         calls = execution.env().service(TriggerCalls.class);
         for (var trigger : table.triggers()) {
-            if (trigger.isEnabled()) {
+            if (trigger.isEnabled(execution.env().isReplicaSession())) {
                 var condition = trigger.condition();
                 triggers.add(new Armed(trigger, condition == null ? null : compile(condition)));
             }

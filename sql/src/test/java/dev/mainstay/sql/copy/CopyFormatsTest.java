@@ -10,6 +10,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +61,22 @@ class CopyFormatsTest {
                 .isEqualTo("[1, null, a\tbAA\\\nnl]");
         assertThat(read("(null 'x', delimiter '|')", "1|x|\\x\r\n2|\\||\r\n"))
                 .isEqualTo("[1, null, x] [2, |, ]");
+    }
+
+    @Test
+    void aFileInAnotherEncoding_isReadRight_orRefusedWithTheCause() {
+        var file = "a,b,c\r\n1,x,y\r\n";
+        assertThat(read("(format csv, header match)", "\uFEFF" + file)).isEqualTo("[1, x, y]");
+        assertThat(read("csv", "\uFEFF\"1\",x,y\n")).isEqualTo("[1, x, y]");
+        for (var data : List.of(file, "a,b,c")) {
+            assertThat(read("csv header", ("\uFEFF" + data).getBytes(StandardCharsets.UTF_16LE)))
+                    .startsWith("invalid byte sequence for encoding \"UTF8\": 0xff");
+            assertThat(read("csv header", data.getBytes(StandardCharsets.UTF_16BE)))
+                    .startsWith("invalid byte sequence for encoding \"UTF8\": 0x00");
+        }
+        // The second byte of each character is a backslash.
+        assertThat(read("(encoding 'SJIS')", "1\t表\tソ\n".getBytes(Charset.forName("windows-31j"))))
+                .isEqualTo("[1, 表, ソ]");
     }
 
     @Test

@@ -1,0 +1,82 @@
+package dev.mainstay.sql.setting;
+
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Which of PostgreSQL's parameters do something here. A parameter that a session can set is
+/// obeyed, or is fixed at the one value that describes what Mainstay does, or has no effect. A
+/// parameter that no list names has no effect, and `pg_settings` says so.
+final class SettingEffects {
+
+    static final String NO_EFFECT = "Has no effect in Mainstay.";
+
+    private static final Set<String> OBEYED =
+            Set.of(
+                    "DateStyle",
+                    "IntervalStyle",
+                    "TimeZone",
+                    "application_name",
+                    "bytea_output",
+                    "check_function_bodies",
+                    "client_connection_check_interval",
+                    "client_encoding",
+                    "client_min_messages",
+                    "default_transaction_deferrable",
+                    "default_transaction_isolation",
+                    "default_transaction_read_only",
+                    "enable_hashjoin",
+                    "enable_nestloop",
+                    "enable_seqscan",
+                    "extra_float_digits",
+                    "idle_in_transaction_session_timeout",
+                    "idle_session_timeout",
+                    "lock_timeout",
+                    "search_path",
+                    "session_replication_role",
+                    "statement_timeout",
+                    "synchronous_commit",
+                    "tcp_keepalives_count",
+                    "tcp_keepalives_idle",
+                    "tcp_keepalives_interval",
+                    "transaction_deferrable",
+                    "transaction_isolation",
+                    "transaction_read_only",
+                    "work_mem");
+
+    /// Another value would promise other results or a protection. Dumps and drivers set some of
+    /// these, so SET warns and keeps the value instead of failing.
+    private static final Map<String, String> FIXED =
+            Map.ofEntries(
+                    Map.entry("array_nulls", "on"),
+                    Map.entry("backslash_quote", "safe_encoding"),
+                    Map.entry("exit_on_error", "off"),
+                    Map.entry("local_preload_libraries", ""),
+                    Map.entry("log_min_duration_statement", "-1"),
+                    Map.entry("log_statement", "none"),
+                    Map.entry("password_encryption", "scram-sha-256"),
+                    Map.entry("quote_all_identifiers", "off"),
+                    Map.entry("session_preload_libraries", ""),
+                    Map.entry("standard_conforming_strings", "on"),
+                    Map.entry("tcp_user_timeout", "0"),
+                    Map.entry("temp_file_limit", "-1"),
+                    Map.entry("timezone_abbreviations", "Default"),
+                    Map.entry("transform_null_equals", "off"));
+
+    private SettingEffects() {}
+
+    /// The only value that the parameter can have, or null if it is free.
+    static @Nullable String fixedValue(String name) {
+        return FIXED.get(name);
+    }
+
+    /// What `pg_settings.extra_desc` says instead of PostgreSQL's text, or null.
+    static @Nullable String remark(String name, Setting.Context context) {
+        if (FIXED.containsKey(name)) {
+            return "Cannot be changed in Mainstay: SET warns and keeps the value.";
+        }
+        boolean isSettable =
+                context == Setting.Context.USER || context == Setting.Context.SUPERUSER;
+        return isSettable && !OBEYED.contains(name) && !name.startsWith("ha.") ? NO_EFFECT : null;
+    }
+}
