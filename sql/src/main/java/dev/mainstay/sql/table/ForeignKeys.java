@@ -7,6 +7,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.type.Likeness;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -159,7 +160,12 @@ final class ForeignKeys {
         }
         for (var reference : found.references) {
             var columns = foreign(reference).columns();
-            if (differ(layout, columns, before, now)) {
+            // An action also follows a key that is only spelled differently, as 1.0 and 1.00 are.
+            boolean isRespelled =
+                    foreign(reference).onUpdate() != 'a'
+                            && columns.stream()
+                                    .anyMatch(c -> !Likeness.isSame(before[c - 1], now[c - 1]));
+            if (isRespelled || differ(layout, columns, before, now)) {
                 gone(layout, reference, values(columns, before), values(columns, now));
             }
         }
