@@ -414,17 +414,8 @@ final class Connection implements Runnable {
                 }
             } catch (SqlException e) {
                 fail(type, e);
-            } catch (StackOverflowError e) {
-                fail(
-                        type,
-                        new SqlException(
-                                        SqlState.STATEMENT_TOO_COMPLEX,
-                                        "stack depth limit exceeded")
-                                .withHint("The statement is nested too deeply."));
-            } catch (OutOfMemoryError e) {
-                // Not of the heap, which ends the process: what was asked for is larger than any
-                // array.
-                fail(type, new SqlException(SqlState.OUT_OF_MEMORY, "out of memory"));
+            } catch (StackOverflowError | OutOfMemoryError e) {
+                fail(type, SqlException.of(e));
             } catch (Messages.Unknown e) {
                 throw e.error();
             } catch (UncheckedIOException e) {
@@ -455,6 +446,10 @@ final class Connection implements Runnable {
         }
 
         private SqlException ending() {
+            var eviction = session.eviction();
+            if (eviction != null) {
+                return eviction;
+            }
             return new SqlException(
                     SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
         }

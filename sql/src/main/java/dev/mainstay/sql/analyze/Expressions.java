@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.AConst;
 import dev.mainstay.sql.ast.Expression.AExpr;
 import dev.mainstay.sql.ast.Expression.SqlValueFunction;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
@@ -32,6 +33,7 @@ final class Expressions {
 
     /// Part of an expression whose kind is known.
     static Expr analyze(Scope scope, Expression expression) {
+        Interrupts.check();
         int location = expression.location() + 1;
         return switch (expression) {
             case AConst(var value, _) -> scope.analysis.constants.of(value, location);

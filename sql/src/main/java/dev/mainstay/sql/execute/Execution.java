@@ -1,6 +1,7 @@
 package dev.mainstay.sql.execute;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -189,6 +190,7 @@ public final class Execution implements AutoCloseable {
     /// Throws 57014 once the statement is cancelled. Cheap: call it for every row that is looked
     /// at.
     public void checkCancelled() {
+        Interrupts.check();
         if (++steps >= STEPS_BETWEEN_CHECKS) {
             steps = 0;
             env.checkCancelled();

@@ -1,14 +1,19 @@
 package dev.mainstay.sql.memory;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
-/// The heap of the node, of which statements may take a part: a process that runs out of it ends,
-/// and every client with it. Whoever is about to take a [#LARGE] piece asks first, so small
-/// statements never do and go on while large ones are refused. Any thread.
+/// The heap of the node, of which sessions may take two thirds; the rest is for the store and the
+/// log. Any thread.
+///
+/// Whoever is about to take a [#LARGE] piece asks first. Everybody else is made to ask by
+/// [HeapUser#check] once a garbage collection has left the heap short. If there is no room, the
+/// sessions that hold the most give way ([HeapUsers]), so small statements go on.
 ///
 /// What is free is measured, not counted: nobody has to give anything back, and copies that a
 /// library makes are seen too.
@@ -48,7 +53,13 @@ public final class NodeHeap {
     /// Guarded by `this`, as the one below.
     private long nextCollection = System.nanoTime();
 
-    private int collections;
+    /// How often the heap was full, and no session held enough to give way.
+    private int deadEnds;
+
+    private final HeapUsers users;
+
+    /// Whether the last collection left more in use than sessions may have.
+    private final AtomicBoolean isShort = new AtomicBoolean();
 
     private record Promise(long bytes, long nanos) {}
 
@@ -57,6 +68,51 @@ public final class NodeHeap {
         this.used = used;
         this.max = max;
         this.collector = collector;
+        this.users = new HeapUsers(max);
+    }
+
+    /// Registers a session, until [HeapUser#close].
+    public HeapUser register(HeapUser.Owner owner) {
+        var user = new HeapUser(this, owner);
+        users.add(user);
+        return user;
+    }
+
+    long max() {
+        return max;
+    }
+
+    HeapUsers users() {
+        return users;
+    }
+
+    /// Whether everybody has to ask for room. The heap is looked at after each garbage collection,
+    /// since at other times it is mostly garbage that fills it.
+    boolean isShort() {
+        if (Interrupts.takeCollection()) {
+            noteShortage();
+        }
+        return isShort.get();
+    }
+
+    private void noteShortage() {
+        boolean isNow = !isFree(0);
+        if (isShort.compareAndSet(!isNow, isNow)) {
+            if (isNow) {
+                Interrupts.raise();
+            } else {
+                Interrupts.lower();
+            }
+        }
+        if (!isNow) {
+            users.forgive();
+        }
+    }
+
+    public static SqlException outOfMemory(String detail) {
+        return new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
+                .withDetail(detail)
+                .withHint("Try again later, or with less data at a time.");
     }
 
     private static long used() {
@@ -72,13 +128,18 @@ public final class NodeHeap {
     /// @param copies how many of them there may be at one time
     public void need(long bytes, int copies) {
         if (bytes >= LARGE && !promise(bytes * copies, PATIENCE_NANOS)) {
-            throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
-                    .withDetail(
-                            "Failed on request of size %d: statements take all memory that this"
-                                            .formatted(bytes)
-                                    + " node has for them.")
-                    .withHint("Try again later, or with less data at a time.");
+            throw outOfMemory(
+                    "Failed on request of size %d: statements take all memory that this"
+                                    .formatted(bytes)
+                            + " node has for them.");
         }
+    }
+
+    /// Waits until the heap is short no more, or nobody is left who could give way. The caller may
+    /// be stopped meanwhile.
+    void relieve() {
+        var _ = await(0, PATIENCE_NANOS);
+        noteShortage();
     }
 
     /// Whether there is room for a piece of this size, for those who can do without.
@@ -118,21 +179,25 @@ public final class NodeHeap {
         return sum;
     }
 
-    /// Until garbage was collected, or others are done. False at once if what is in use is too
-    /// much.
+    /// Waits until garbage was collected, or others are done or have given way. False if the caller
+    /// has to give way, or nobody can.
     private synchronized boolean await(long bytes, long patience) {
         long begin = System.nanoTime();
-        int seen = collections;
+        int seen = deadEnds;
+        var caller = patience == 0 ? null : users.caller();
         while (!isFree(bytes + promisedToOthers())) {
             boolean isFull = !isFree(bytes + max / GAIN);
-            if (isFull) {
-                if (collections != seen) {
+            if ((isFull && deadEnds != seen) || (caller != null && caller.isStopped())) {
+                return false;
+            }
+            if (isFull && !users.isEvicting() && System.nanoTime() - nextCollection >= 0) {
+                collect();
+                // Only now is it known that what fills the heap is no garbage.
+                if (!isFree(bytes + max / GAIN) && (caller == null || !evict(bytes))) {
                     return false;
                 }
-                if (System.nanoTime() - nextCollection >= 0) {
-                    collect();
-                    continue;
-                }
+                begin = System.nanoTime();
+                continue;
             }
             // Nobody is refused for garbage: the next collection is awaited, however far it is.
             boolean isLate = !isFull && System.nanoTime() - begin >= patience;
@@ -149,11 +214,24 @@ public final class NodeHeap {
         return true;
     }
 
+    /// False if there is nobody to evict.
+    private boolean evict(long bytes) {
+        long inUse = used.getAsLong();
+        long wanted = inUse + bytes + max / GAIN - (max - max / RESERVE);
+        if (!users.evict(wanted, inUse, bytes, !isFree(0))) {
+            deadEnds++;
+            return false;
+        }
+        nextCollection = System.nanoTime();
+        return true;
+    }
+
     private void collect() {
         long begin = System.nanoTime();
         collector.run();
         long end = System.nanoTime();
         nextCollection = end + Math.min(PAUSE * (end - begin), PAUSE_MAX_NANOS);
-        collections++;
+
+        noteShortage();
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.parse;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -50,6 +51,7 @@ final class Tokens {
     }
 
     void add(Token kind, int start, int end, String value) {
+        Interrupts.check();
         if (size + BEYOND >= kinds.length) {
             var capacity = kinds.length * 2;
             NodeHeap.OF_PROCESS.need((long) size * TREE_BYTES);
@@ -234,6 +236,7 @@ final class Tokens {
 
     /// Begins a rule that may contain itself; [#leave] ends it.
     void enter() {
+        Interrupts.check();
         if (++depth > DEEPEST) {
             throw tooDeep();
         }

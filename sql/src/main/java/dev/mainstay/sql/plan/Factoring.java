@@ -2,6 +2,8 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /// Takes out what all branches of an OR have in common: `(a AND b) OR (a AND c)` is `a AND (b OR
@@ -22,12 +24,12 @@ final class Factoring {
     }
 
     private static Expr alternatives(List<Expr> branches) {
-        var shared = new ArrayList<>(Simplifier.conjuncts(branches.getFirst()));
+        var shared = new LinkedHashSet<>(Simplifier.conjuncts(branches.getFirst()));
         for (var branch : branches) {
-            shared.retainAll(Simplifier.conjuncts(branch));
-        }
-        if (shared.isEmpty()) {
-            return Simplifier.disjunction(branches);
+            shared.retainAll(new HashSet<>(Simplifier.conjuncts(branch)));
+            if (shared.isEmpty()) {
+                return Simplifier.disjunction(branches);
+            }
         }
         var rest = new ArrayList<Expr>(branches.size());
         for (var branch : branches) {
@@ -35,7 +37,8 @@ final class Factoring {
             left.removeAll(shared);
             rest.add(Simplifier.conjunction(left));
         }
-        shared.add(Simplifier.disjunction(rest));
-        return Simplifier.conjunction(shared);
+        var all = new ArrayList<>(shared);
+        all.add(Simplifier.disjunction(rest));
+        return Simplifier.conjunction(all);
     }
 }

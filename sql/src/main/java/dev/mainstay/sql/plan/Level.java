@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Barriers;
 import dev.mainstay.sql.query.Expr;
@@ -70,6 +71,7 @@ final class Level {
 
     /// @param around where the query's references outwards begin
     Level(Planning planning, @Nullable Level parent, Query query, @Nullable Scope around) {
+        Interrupts.check();
         this.planning = planning;
         this.parent = parent;
         this.scope = new Scope(this, query, around, 0);

@@ -44,8 +44,17 @@ sealed interface Path {
         }
     }
 
-    /// The branches of an OR, each by an index of its own. No row is in two of them.
-    record Branches(BaseTable table, List<Path> parts, Plan.Cost cost) implements Path {
+    /// The branches of an OR, each by an index of its own.
+    ///
+    /// @param mayOverlap whether a row can be in two of them; then each gives the row's key too
+    /// @param filters that the parts do not check
+    record Branches(
+            BaseTable table,
+            List<Path> parts,
+            boolean mayOverlap,
+            List<Clause> filters,
+            Plan.Cost cost)
+            implements Path {
         @Override
         public long tables() {
             return table.bit;

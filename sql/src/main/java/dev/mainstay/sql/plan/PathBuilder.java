@@ -5,13 +5,18 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes plans of the chosen [Path]s. Where a loop hands values to its right side, columns of the
 /// left one become parameters there.
 final class PathBuilder {
+
+    /// The operator `=` of `bytea`.
+    private static final int BYTEA_EQUAL = 1955;
 
     private final JoinGraph graph;
     private final Level level;
@@ -168,7 +173,7 @@ final class PathBuilder {
         }
         var use = path.use();
         if (use != null) {
-            conditions.removeAll(use.exact());
+            conditions.removeAll(new HashSet<>(use.exact()));
         }
         var filter = condition(conditions, resolver(layout, null));
         int[] columns = attributes(layout);
@@ -182,12 +187,27 @@ final class PathBuilder {
     }
 
     private Step branches(Path.Branches path) {
-        var plans = new ArrayList<Plan>(path.parts().size());
-        for (var part : path.parts()) {
-            plans.add(build(part).plan());
+        var steps = path.parts().stream().map(this::build).toList();
+        var layout = steps.getFirst().layout();
+        Plan plan =
+                new Plan.Append(
+                        steps.stream().map(Step::plan).toList(), layout.size(), path.cost());
+        if (path.mayOverlap()) {
+            var key = RowLocks.key(path.table().entry);
+            var columns = layout.columns();
+            plan =
+                    new Plan.Aggregate(
+                            plan,
+                            resolver(layout, null).all(columns),
+                            columns.stream()
+                                    .map(column -> column.equals(key) ? BYTEA_EQUAL : 0)
+                                    .toList(),
+                            List.of(IntStream.range(0, columns.size()).boxed().toList()),
+                            List.of(),
+                            false,
+                            path.cost());
         }
-        var layout = new Layout(path.table().columns);
-        return new Step(new Plan.Append(plans, layout.size(), path.cost()), layout, List.of());
+        return filtered(new Step(plan, layout, List.of()), path.filters(), path.cost());
     }
 
     private Plan index(

@@ -4,6 +4,7 @@ import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
+import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,17 @@ final class Selectivity {
     }
 
     double of(List<Expr> conditions) {
+        var firsts = new HashMap<Bound, Integer>();
+        for (int i = 0; i < conditions.size(); i++) {
+            var bound = bound(conditions.get(i));
+            if (bound != null) {
+                firsts.putIfAbsent(bound, i);
+            }
+        }
         double part = 1;
         for (int i = 0; i < conditions.size(); i++) {
-            int other = opposite(conditions, i);
+            var bound = bound(conditions.get(i));
+            int other = bound == null ? -1 : firsts.getOrDefault(bound.opposite(), -1);
             if (other < 0) {
                 part *= of(conditions.get(i));
             } else if (other > i) {
@@ -41,25 +50,20 @@ final class Selectivity {
         return part;
     }
 
-    /// The place of the condition that bounds the same expression from the other side, or -1.
-    private static int opposite(List<Expr> conditions, int place) {
-        int strategy = range(conditions.get(place));
-        if (strategy == 0) {
-            return -1;
+    /// What a condition such as `a < 5` bounds, and from which side.
+    private record Bound(Expr operand, boolean isUpper) {
+        Bound opposite() {
+            return new Bound(operand, !isUpper);
         }
-        var operand = ((Expr.OperatorCall) conditions.get(place)).arguments().getFirst();
-        for (int i = 0; i < conditions.size(); i++) {
-            int other = range(conditions.get(i));
-            if (other != 0
-                    && (other < OperatorFamilies.EQUAL) != (strategy < OperatorFamilies.EQUAL)
-                    && ((Expr.OperatorCall) conditions.get(i))
-                            .arguments()
-                            .getFirst()
-                            .equals(operand)) {
-                return i;
-            }
-        }
-        return -1;
+    }
+
+    private static @Nullable Bound bound(Expr condition) {
+        int strategy = range(condition);
+        return strategy == 0
+                ? null
+                : new Bound(
+                        ((Expr.OperatorCall) condition).arguments().getFirst(),
+                        strategy < OperatorFamilies.EQUAL);
     }
 
     private static int range(Expr condition) {

@@ -21,6 +21,13 @@ final class TablePaths {
     /// More ways to hand values down are not tried.
     private static final int MOST_COMBINATIONS = 12;
 
+    /// Up to so many branches of an OR exclude each other by conditions, whose size is quadratic.
+    private static final int EXCLUSIVE_BRANCHES_MAX = 8;
+
+    /// Of a table's conditions, only so many ORs are tried, and only so many other conditions may
+    /// help to bound the index scan of a branch.
+    private static final int CONDITIONS_TRIED_MAX = 16;
+
     private final JoinGraph graph;
     private final Selectivity selectivity;
     private final List<Path.Order> wanted;
@@ -126,27 +133,89 @@ final class TablePaths {
         }
     }
 
-    /// `a = 1 OR b = 2` by two indexes: a later branch leaves out what an earlier one has.
+    /// `a = 1 OR b = 2` by two index scans.
     private void byBranches(BaseTable table, List<IndexKeys> keys) {
+        int tried = 0;
         for (var filter : table.filters) {
             if (filter.expression instanceof Expr.Bool either
                     && either.kind() == Expr.BoolKind.OR
-                    && !Volatility.isVolatile(either)) {
-                var parts = new ArrayList<Path>();
-                var before = new ArrayList<Expr>();
-                for (var branch : either.arguments()) {
-                    var part = branch(table, filter, branch, before, keys);
-                    if (part == null) {
-                        break;
-                    }
-                    parts.add(part);
-                    before.add(branch);
-                }
-                if (parts.size() == either.arguments().size()) {
-                    table.paths.add(new Path.Branches(table, parts, sum(parts)));
+                    && !Volatility.isVolatile(either)
+                    && tried++ < CONDITIONS_TRIED_MAX) {
+                var others = new ArrayList<>(table.filters);
+                others.remove(filter);
+                if (either.arguments().size() <= EXCLUSIVE_BRANCHES_MAX) {
+                    exclusive(table, either.arguments(), others, keys);
+                } else {
+                    overlapping(table, either.arguments(), others, keys);
                 }
             }
         }
+    }
+
+    /// A later branch leaves out the rows of the earlier ones.
+    private void exclusive(
+            BaseTable table, List<Expr> branches, List<Clause> others, List<IndexKeys> keys) {
+        var parts = new ArrayList<Path>();
+        var earlier = new ArrayList<Clause>();
+        for (var branch : branches) {
+            var filters = with(table, others, branch);
+            filters.addAll(earlier);
+            var part = branch(table, table.columns, filters, keys);
+            if (part == null) {
+                return;
+            }
+            parts.add(part);
+            earlier.add(filter(table, new Expr.BooleanTest(branch, true, true, 0)));
+        }
+        table.paths.add(new Path.Branches(table, parts, false, List.of(), sum(parts)));
+    }
+
+    /// Each branch gives all of its rows with their keys, by which duplicates are removed. Other
+    /// conditions are checked once, after that, unless they are small enough to be repeated.
+    private void overlapping(
+            BaseTable table, List<Expr> branches, List<Clause> others, List<IndexKeys> keys) {
+        var columns = new LinkedHashSet<>(table.columns);
+        columns.add(RowLocks.key(table.entry));
+        var keyed = List.copyOf(columns);
+        var repeated =
+                others.stream().filter(TablePaths::isSmall).limit(CONDITIONS_TRIED_MAX).toList();
+        var parts = new ArrayList<Path>();
+        for (var branch : branches) {
+            var part = branch(table, keyed, with(table, repeated, branch), keys);
+            if (part == null) {
+                return;
+            }
+            parts.add(part);
+        }
+        var rest = new ArrayList<>(others);
+        rest.removeAll(repeated);
+        var found = sum(parts);
+        double each = Costs.TUPLE + Costs.of(BaseTable.expressions(rest));
+        double total = found.total() + found.rows() * each;
+        var cost = new Plan.Cost(total, total, Math.min(found.rows(), table.rows), found.width());
+        table.paths.add(new Path.Branches(table, parts, true, rest, cost));
+    }
+
+    /// Whether it only compares columns, constants and parameters.
+    private static boolean isSmall(Clause clause) {
+        return clause.expression instanceof Expr.OperatorCall call
+                && !Volatility.isVolatile(call)
+                && call.arguments().stream()
+                        .map(e -> e instanceof Expr.Relabel label ? label.argument() : e)
+                        .allMatch(e ->
+                                e instanceof Expr.Var
+                                        || e instanceof Expr.Const
+                                        || e instanceof Expr.Param);
+    }
+
+    private List<Clause> with(BaseTable table, List<Clause> others, Expr branch) {
+        var filters = new ArrayList<>(others);
+        Simplifier.conjuncts(branch).forEach(part -> filters.add(filter(table, part)));
+        return filters;
+    }
+
+    private Clause filter(BaseTable table, Expr condition) {
+        return new Clause(graph.level, condition, table.bit, 0, 0, null);
     }
 
     private static Plan.Cost sum(List<Path> parts) {
@@ -162,21 +231,12 @@ final class TablePaths {
 
     /// The cheapest way by an index, or null if none bounds the branch.
     private @Nullable Path branch(
-            BaseTable table, Clause whole, Expr branch, List<Expr> before, List<IndexKeys> keys) {
-        var filters = new ArrayList<>(table.filters);
-        filters.remove(whole);
-        for (var part : Simplifier.conjuncts(branch)) {
-            filters.add(new Clause(graph.level, part, table.bit, 0, 0, null));
-        }
-        for (var other : before) {
-            var isNot = new Expr.BooleanTest(other, true, true, 0);
-            filters.add(new Clause(graph.level, isNot, table.bit, 0, 0, null));
-        }
+            BaseTable table, List<Expr> columns, List<Clause> filters, List<IndexKeys> keys) {
         var own =
                 new BaseTable(
                         graph.level,
                         table.entry,
-                        table.columns,
+                        columns,
                         filters,
                         table.relation,
                         null,
@@ -205,13 +265,14 @@ final class TablePaths {
         var bounding = BaseTable.expressions(use.bounding());
         double found = use.isUnique() ? 1 : Math.max(1, table.stored * selectivity.of(bounding));
         var rest = new ArrayList<Expr>();
+        var exact = new HashSet<>(use.exact());
         for (var clause : table.filters) {
-            if (!use.exact().contains(clause)) {
+            if (!exact.contains(clause)) {
                 rest.add(clause.expression);
             }
         }
         for (var clause : handed) {
-            if (!use.exact().contains(clause)) {
+            if (!exact.contains(clause)) {
                 rest.add(clause.expression);
             }
         }
@@ -268,6 +329,9 @@ final class TablePaths {
             sets.add(clause.seen & ~own);
         }
         for (long a : List.copyOf(sets)) {
+            if (sets.size() >= MOST_COMBINATIONS) {
+                break;
+            }
             for (long b : List.copyOf(sets)) {
                 if (sets.size() < MOST_COMBINATIONS) {
                     sets.add(a | b);

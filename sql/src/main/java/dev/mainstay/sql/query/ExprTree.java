@@ -1,5 +1,6 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.error.Interrupts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,6 +32,7 @@ public final class ExprTree {
 
     /// Shows the direct children in their order.
     public static void each(Expr expression, Consumer<Expr> to) {
+        Interrupts.check();
         switch (expression) {
             case Expr.Const _,
                     Expr.Var _,
@@ -128,6 +130,7 @@ public final class ExprTree {
 
     /// The same node with its direct children replaced by what `by` makes of them.
     public static Expr map(Expr expression, UnaryOperator<Expr> by) {
+        Interrupts.check();
         return switch (expression) {
             case Expr.Const _,
                     Expr.Var _,

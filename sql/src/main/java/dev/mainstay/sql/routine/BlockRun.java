@@ -70,7 +70,7 @@ final class BlockRun extends Step {
         var savepoint = frame.host.savepoint();
         Flow flow;
         try {
-            flow = steps.run(frame);
+            flow = attempt(frame);
         } catch (SqlException e) {
             savepoint.rollback();
             var error = Contexts.whole(e, frame.host.calls());
@@ -83,6 +83,14 @@ final class BlockRun extends Step {
         }
         savepoint.release();
         return flow;
+    }
+
+    private Flow attempt(Frame frame) {
+        try {
+            return steps.run(frame);
+        } catch (StackOverflowError | OutOfMemoryError e) {
+            throw SqlException.of(e);
+        }
     }
 
     private Flow handle(Frame frame, Handler handler, SqlException error) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.OldState;
@@ -23,7 +24,8 @@ final class Cancellation {
         this.wake = wake;
     }
 
-    void begin() {
+    synchronized void begin() {
+        end();
         reason = null;
         begunNanos = System.nanoTime();
         isRunning = true;
@@ -34,18 +36,33 @@ final class Cancellation {
         return System.nanoTime() - begunNanos;
     }
 
-    void end() {
+    synchronized void end() {
+        if (isRunning && reason != null) {
+            Interrupts.lower();
+        }
         isRunning = false;
     }
 
     void ask(String why) {
-        if (isRunning) {
+        synchronized (this) {
+            if (!isRunning) {
+                return;
+            }
+            if (reason == null) {
+                Interrupts.raise();
+            }
             reason = why;
-            wake.run();
         }
+        wake.run();
     }
 
+    /// Obeys a cancel request, and whatever else interrupts a statement.
     void check() {
+        checkReason();
+        Interrupts.check();
+    }
+
+    void checkReason() {
         var why = reason;
         if (why != null && isRunning) {
             throw new SqlException(SqlState.QUERY_CANCELED, why);

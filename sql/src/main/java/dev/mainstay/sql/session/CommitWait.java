@@ -92,7 +92,7 @@ final class CommitWait {
     /// Looks for a moment.
     private boolean isDone(Copies copies) {
         long end = System.nanoTime() + LOOK_NANOS;
-        context.cancellation.check();
+        context.cancellation.checkReason();
         context.node.look();
         return context.node.database().awaitCopies(copies, () -> System.nanoTime() - end < 0);
     }

@@ -43,6 +43,7 @@ final class Context {
     final SessionLocks sessionLocks;
     final Listening listening;
     final Inbox inbox;
+    final Supervision supervision;
     private final CommitWait commitWait = new CommitWait(this);
     final LostReport lost = new LostReport(this);
 
@@ -94,10 +95,11 @@ final class Context {
         env.offer(List.of(state, node, locks, listening, new SessionViews(this), present));
         env.offer(List.of(new SessionSignals(this), new AlterNode(this)));
         env.offer(node.engine().services(env));
+        this.supervision = new Supervision(this);
     }
 
     /// Ends what the session's thread waits for; called by others.
-    private void wake() {
+    void wake() {
         var transaction = block.begun();
         if (transaction != null) {
             transaction.cancel();

@@ -6,8 +6,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Runs statements and sends what they give. A statement that is a transaction of its own and fails
@@ -74,12 +72,13 @@ final class PortalRunner {
 
     private String runOnce(Source source, boolean isEnd) {
         context.block.start(context.env.statementMicros());
-        var timeout = begin();
+        var timeout = context.supervision.startTimeout();
         String tag;
         try {
             var compiled = compiler.compile(source, List.of());
             long begun = System.nanoTime();
             var running = runner.start(compiled, Session.NO_ARGUMENTS);
+            context.supervision.hold(running);
             try {
                 long rows = send(running);
                 count(source, System.nanoTime() - begun, rows);
@@ -88,7 +87,7 @@ final class PortalRunner {
                 running.rows().close();
             }
         } finally {
-            end(timeout);
+            context.supervision.endTimeout(timeout);
         }
         if (isEnd) {
             endImplicit();
@@ -121,26 +120,6 @@ final class PortalRunner {
             count++;
         }
         return count;
-    }
-
-    private @Nullable Future<?> begin() {
-        context.cancellation.begin();
-        long millis = context.settings.limits().statementTimeoutMillis();
-        return millis == 0
-                ? null
-                : context.node
-                        .timer()
-                        .schedule(
-                                () -> context.cancellation.ask(Cancellation.BY_TIMEOUT),
-                                millis,
-                                TimeUnit.MILLISECONDS);
-    }
-
-    private void end(@Nullable Future<?> timeout) {
-        context.cancellation.end();
-        if (timeout != null) {
-            timeout.cancel(false);
-        }
     }
 
     /// The end of a statement that nothing holds together with the next one.
@@ -249,7 +228,7 @@ final class PortalRunner {
     }
 
     private void run(Portal portal, long max) {
-        var timeout = begin();
+        var timeout = context.supervision.startTimeout();
         portal.isBusy = true;
         long begun = System.nanoTime();
         try {
@@ -267,7 +246,7 @@ final class PortalRunner {
             }
         } finally {
             portal.isBusy = false;
-            end(timeout);
+            context.supervision.endTimeout(timeout);
         }
     }
 

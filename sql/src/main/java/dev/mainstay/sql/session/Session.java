@@ -106,7 +106,7 @@ public final class Session implements AutoCloseable {
     /// A simple Query: all statements of a text, as one transaction unless they say otherwise.
     public void query(String text) {
         try {
-            run(text);
+            context.supervision.run(() -> run(text));
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -117,7 +117,7 @@ public final class Session implements AutoCloseable {
         context.lost.give();
         context.portals.remove("");
         context.statements.remove("");
-        var sources = context.engine().parse(text, client::tell);
+        var sources = context.supervision.timed(() -> context.engine().parse(text, client::tell));
         if (sources.isEmpty()) {
             client.completeEmpty();
         }
@@ -130,7 +130,7 @@ public final class Session implements AutoCloseable {
     /// @param types oids of the parameters, 0 or left out where they are not said
     public void parse(String name, String text, List<Integer> types) {
         try {
-            prepare(name, text, types);
+            context.supervision.runTimed(() -> prepare(name, text, types));
         } catch (SqlException e) {
             throw e.placedIn(text);
         }
@@ -162,7 +162,9 @@ public final class Session implements AutoCloseable {
     /// @param formats of the result's columns; see [Client#row]
     public void bind(String portal, String statement, Arguments arguments, short[] formats) {
         activity.run(null);
-        portals.bind(portal, context.statements.get(statement), statement, arguments, formats);
+        var named = context.statements.get(statement);
+        context.supervision.runTimed(
+                () -> portals.bind(portal, named, statement, arguments, formats));
     }
 
     public Described describeStatement(String name) {
@@ -187,7 +189,7 @@ public final class Session implements AutoCloseable {
         }
         activity.run(portal.compiled.source().text());
         context.lost.give();
-        portals.execute(portal, max);
+        context.supervision.run(() -> portals.execute(portal, max));
     }
 
     public void closeStatement(String name) {
@@ -200,18 +202,27 @@ public final class Session implements AutoCloseable {
 
     /// Ends an implicit transaction, of a simple Query as of an extended sequence.
     public void sync() {
-        portals.sync();
+        context.supervision.run(portals::sync);
     }
 
     /// Something went wrong: the transaction is undone or waits for its end. Answers the error as
     /// the client shall see it.
     public SqlException fail(SqlException error) {
-        var explained = context.confirm(context.cancellation.explain(error));
+        var explained = context.confirm(context.supervision.explain(error));
         context.node.counters().failed(explained);
         portals.forgetAttempt();
-        context.fail();
+        try {
+            context.fail();
+        } finally {
+            context.supervision.end();
+        }
         checkLocks();
         return explained;
+    }
+
+    /// The error with which the node has ended this session for want of memory, or null.
+    public @Nullable SqlException eviction() {
+        return context.supervision.eviction();
     }
 
     /// The client is waited for.
@@ -330,6 +341,7 @@ public final class Session implements AutoCloseable {
     public void close() {
         // Whatever one of them comes to, the others give back what is theirs.
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
+                AutoCloseable _ = context.supervision::close;
                 AutoCloseable _ = () -> context.node.counters().closed(activity);
                 AutoCloseable _ = context.listening::close;
                 AutoCloseable _ = context.sessionLocks::close;

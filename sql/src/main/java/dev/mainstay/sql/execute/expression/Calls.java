@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
@@ -104,6 +105,7 @@ final class Calls {
 
     /// A large value: there must be room for another one of its size.
     static @Nullable Object counted(@Nullable Object value) {
+        Interrupts.check();
         if (value instanceof String text) {
             if (text.length() >= NodeHeap.LARGE) {
                 NodeHeap.OF_PROCESS.need(text.length());

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
@@ -48,6 +49,7 @@ final class Compiler {
     }
 
     Evaluator compile(Expr expression) {
+        Interrupts.check();
         return switch (expression) {
             case Expr.Const constant -> new Constant(constant.value());
             case Expr.Slot slot -> slot(slot);

@@ -9,6 +9,7 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// An equality operator with a hash that fits it, even where its two sides have different types.
@@ -56,6 +57,9 @@ public interface Equality {
     }
 
     private static Equality ofType(int type) {
+        if (type == Oids.BYTEA) {
+            return BINARY;
+        }
         if (isPlain(type)) {
             return PLAIN;
         }
@@ -111,6 +115,20 @@ public interface Equality {
                 @Override
                 public int hash(Object value) {
                     return value.hashCode();
+                }
+            };
+
+    /// Values of `bytea`, and the keys of rows, which are plain arrays.
+    Equality BINARY =
+            new Equality() {
+                @Override
+                public boolean isEqual(Object a, Object b) {
+                    return Objects.deepEquals(a, b);
+                }
+
+                @Override
+                public int hash(Object value) {
+                    return value instanceof byte[] key ? Arrays.hashCode(key) : value.hashCode();
                 }
             };
 

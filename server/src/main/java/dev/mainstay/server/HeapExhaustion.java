@@ -1,0 +1,49 @@
+package dev.mainstay.server;
+
+import com.sun.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.util.List;
+import javax.management.NotificationEmitter;
+
+/// Ends the node when a garbage collection leaves next to nothing of the heap free.
+///
+/// Then any small allocation may have failed: in the midst of changing a shared structure, or in a
+/// library that swallows the error. An `OutOfMemoryError` at any other time comes from one large
+/// allocation, which fails before it has changed anything; a session survives that, and every other
+/// thread ends the node by itself. Sessions are stopped long before this point (`sql.memory`).
+final class HeapExhaustion {
+
+    /// One part of so many must be free. It is more than a survivor space, which counts as free
+    /// although nothing can be allocated in it.
+    private static final int FREE_PART = 24;
+
+    private HeapExhaustion() {}
+
+    static void watch() {
+        var pools =
+                ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(pool -> pool.getType() == MemoryType.HEAP)
+                        .map(MemoryPoolMXBean::getName)
+                        .toList();
+        for (var collector : ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class)) {
+            if (collector instanceof NotificationEmitter emitter) {
+                emitter.addNotificationListener((_, _) -> check(collector, pools), null, null);
+            }
+        }
+    }
+
+    private static void check(GarbageCollectorMXBean collector, List<String> pools) {
+        var last = collector.getLastGcInfo();
+        if (last == null) {
+            return;
+        }
+        var after = last.getMemoryUsageAfterGc();
+        long used = pools.stream().map(after::get).mapToLong(usage -> usage.getUsed()).sum();
+        long max = Runtime.getRuntime().maxMemory();
+        if (used > max - max / FREE_PART) {
+            Halt.now("out of memory: " + used + " of the heap's " + max + " bytes are in use");
+        }
+    }
+}

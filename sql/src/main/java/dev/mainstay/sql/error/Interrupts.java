@@ -1,0 +1,76 @@
+package dev.mainstay.sql.error;
+
+import java.lang.ref.WeakReference;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// PostgreSQL's `CHECK_FOR_INTERRUPTS`: a place where a statement can be ended from outside, by a
+/// cancel request, by its timeout, or because the heap is nearly full. Any thread.
+///
+/// Code needs no session at hand to call [#check], and the call costs two reads while nothing is
+/// pending. Call it in every loop or recursion whose length the client chooses, but never while a
+/// structure that sessions share is half changed.
+public final class Interrupts {
+
+    private static final ThreadLocal<@Nullable Runnable> HANDLER = new ThreadLocal<>();
+
+    /// How many reasons there are, in the whole process, for threads to ask their handlers.
+    private static final AtomicInteger PENDING = new AtomicInteger();
+
+    /// Cleared by every garbage collection, and replaced by the thread that notices it.
+    private static volatile WeakReference<Object> canary = new WeakReference<>(new Object());
+
+    private Interrupts() {}
+
+    /// Throws the `SqlException` with which this thread's statement must end, if there is one.
+    public static void check() {
+        if (PENDING.get() != 0 || canary.refersTo(null)) {
+            handle();
+        }
+    }
+
+    private static void handle() {
+        var handler = HANDLER.get();
+        if (handler == null) {
+            return;
+        }
+        try {
+            handler.run();
+        } catch (SqlException e) {
+            // A class whose initializer throws is lost to all sessions until the node restarts.
+            if (!isInClassInitializer()) {
+                throw e;
+            }
+        }
+    }
+
+    private static boolean isInClassInitializer() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")));
+    }
+
+    /// Sets what [#check] runs on this thread, and returns the handler that it had.
+    public static @Nullable Runnable setHandler(@Nullable Runnable handler) {
+        var before = HANDLER.get();
+        HANDLER.set(handler);
+        return before;
+    }
+
+    /// Makes every [#check] run its thread's handler, until [#lower] is called as often.
+    public static void raise() {
+        PENDING.incrementAndGet();
+    }
+
+    public static void lower() {
+        PENDING.decrementAndGet();
+    }
+
+    /// Whether garbage was collected since this method last returned true.
+    public static boolean takeCollection() {
+        if (!canary.refersTo(null)) {
+            return false;
+        }
+        canary = new WeakReference<>(new Object());
+        return true;
+    }
+}
