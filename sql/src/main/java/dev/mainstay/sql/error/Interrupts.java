@@ -65,12 +65,15 @@ public final class Interrupts {
         PENDING.decrementAndGet();
     }
 
-    /// Whether garbage was collected since this method last returned true.
-    public static boolean takeCollection() {
-        if (!canary.refersTo(null)) {
-            return false;
+    /// Runs `reaction` if garbage was collected since it last ran. Every thread that comes by runs
+    /// it until one has finished, so none goes on allocating while another one still looks.
+    public static void afterCollection(Runnable reaction) {
+        var seen = canary;
+        if (seen.refersTo(null)) {
+            // Made first, so that a collection during the reaction is not missed.
+            var next = new WeakReference<>(new Object());
+            reaction.run();
+            canary = next;
         }
-        canary = new WeakReference<>(new Object());
-        return true;
     }
 }

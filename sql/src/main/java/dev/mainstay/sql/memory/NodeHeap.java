@@ -59,7 +59,10 @@ public final class NodeHeap {
     private final HeapUsers users;
 
     /// Whether the last collection left more in use than sessions may have.
-    private final AtomicBoolean isShort = new AtomicBoolean();
+    /// Written under `shortageLock`.
+private volatile boolean isShort;
+
+private final Object shortageLock = new Object();
 
     private record Promise(long bytes, long nanos) {}
 
@@ -89,21 +92,22 @@ public final class NodeHeap {
     /// Whether everybody has to ask for room. The heap is looked at after each garbage collection,
     /// since at other times it is mostly garbage that fills it.
     boolean isShort() {
-        if (Interrupts.takeCollection()) {
-            noteShortage();
-        }
-        return isShort.get();
+        Interrupts.afterCollection(this::noteShortage);
+        return isShort;
     }
 
-    private void noteShortage() {
-        boolean isNow = !isFree(0);
-        if (isShort.compareAndSet(!isNow, isNow)) {
-            if (isNow) {
-                Interrupts.raise();
-            } else {
-                Interrupts.lower();
-            }
-        }
+private void noteShortage() {
+boolean isNow;
+// A thread that measured earlier must not overwrite what another one measured later.
+synchronized (shortageLock) {
+isNow = !isFree(0);
+if (isNow && !isShort) {
+Interrupts.raise();
+} else if (!isNow && isShort) {
+Interrupts.lower();
+}
+isShort = isNow;
+}
         if (!isNow) {
             users.forgive();
         }
