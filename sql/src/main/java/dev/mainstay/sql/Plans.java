@@ -1,5 +1,6 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.session.Source;
 import dev.mainstay.sql.type.Formats;
@@ -10,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 /// Plans by the text that they were made for, as long as the catalog stays. Any thread.
 final class Plans {
 
-    private static final int KEPT = 1_000;
+    private static final long BYTES_KEPT = 48 << 20;
+
+    /// Measuring a plan would add much to the time of planning that allocates less than this.
+    private static final long MEASURED_BYTES_MIN = 128 << 10;
+
     private static final int KEPT_LENGTH_MAX = 10_000;
 
     /// Literals that mean another time with each statement.
@@ -28,7 +33,7 @@ final class Plans {
             Formats formats,
             String planner) {}
 
-    private final Generations<PlanKey, PlannedStatement> plans = new Generations<>(KEPT);
+    private final BoundedCache<PlanKey, PlannedStatement> plans = new BoundedCache<>(BYTES_KEPT);
 
     /// Null for a statement whose plan is not worth keeping, or must not be kept.
     static @Nullable PlanKey key(Source source, List<Integer> types, Work work) {
@@ -66,7 +71,12 @@ final class Plans {
         return found == null || found.catalogEpoch() != epoch || found.isOutdated() ? null : found;
     }
 
-    void keep(PlanKey key, PlannedStatement planned) {
-        plans.put(key, planned);
+    /// @param allocated while it was planned: more than the plan takes
+    void keep(PlanKey key, PlannedStatement planned, long allocated) {
+        if (allocated > 0 && allocated < MEASURED_BYTES_MIN) {
+            plans.put(key, planned, allocated + 2L * key.text().length());
+        } else {
+            plans.put(key, planned);
+        }
     }
 }

@@ -34,6 +34,8 @@ import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.catalog.AccessControl;
 import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.memory.HeapUser;
 import dev.mainstay.sql.parse.Outline;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.plan.Plan;
@@ -65,7 +67,10 @@ import org.jspecify.annotations.Nullable;
 public final class SqlEngine implements Engine {
 
     private static final double MILLI = 1e6;
-    private static final int TEXTS_KEPT = 2_000;
+    private static final long TEXT_BYTES_KEPT = 32 << 20;
+
+    /// The most that the syntax tree takes for one character of its text.
+    private static final long TREE_BYTES = 64;
 
     /// Longer texts are rarely sent twice, and would fill the heap.
     private static final int KEPT_LENGTH_MAX = 10_000;
@@ -76,7 +81,7 @@ public final class SqlEngine implements Engine {
     private final Counting sequences;
     private final TableChanges changes;
     private final Slots slots;
-    private final Generations<String, List<Source>> texts = new Generations<>(TEXTS_KEPT);
+    private final BoundedCache<String, List<Source>> texts = new BoundedCache<>(TEXT_BYTES_KEPT);
     private final Plans plans = new Plans();
 
     /// @param nodeServices what else functions find by [Env#service]
@@ -133,7 +138,7 @@ public final class SqlEngine implements Engine {
             }
             notices.forEach(listener);
             if (text.length() <= KEPT_LENGTH_MAX && notices.isEmpty()) {
-                texts.put(text, known);
+                texts.put(text, known, TREE_BYTES * text.length());
             }
         }
         return known;
@@ -145,9 +150,10 @@ public final class SqlEngine implements Engine {
         var key = variables == null ? Plans.key(source, types, work) : null;
         var known = key == null ? null : plans.find(key, work.env().catalog().epoch());
         if (known == null) {
+            long before = HeapUser.allocatedByThread();
             known = plan(source, types, variables, work);
             if (key != null) {
-                plans.keep(key, known);
+                plans.keep(key, known, HeapUser.allocatedByThread() - before);
             }
         }
         return known;

@@ -251,7 +251,9 @@ final class Connection implements Runnable {
 
     private void ready(Session session) throws IOException {
         session.idle();
-        deliver(session);
+        if (session.state() == 'I') {
+            deliver(session);
+        }
         reportSettings(session);
         out.begin('Z').put(session.state()).finish();
         out.flush();

@@ -117,6 +117,11 @@ public final class HeapUser {
         }
     }
 
+    /// How many bytes the calling thread has allocated since it began.
+    public static long allocatedByThread() {
+        return THREADS.getCurrentThreadAllocatedBytes();
+    }
+
     public static SqlException stopped() {
         return NodeHeap.outOfMemory("The statement held the most memory when the node ran short.");
     }

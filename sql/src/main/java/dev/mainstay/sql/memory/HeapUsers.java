@@ -74,7 +74,7 @@ final class HeapUsers {
             if (freed >= wanted || holding.bytes < NodeHeap.LARGE) {
                 break;
             }
-            var user = holding.user; System.out.println("DBG "+holding+" used "+used+" wanted "+wanted+" "+user.measure()+Thread.currentThread());
+            var user = holding.user;
             if (user.isTerminated()) {
                 continue;
             }

@@ -5,7 +5,6 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /// The heap of the node, of which sessions may take two thirds; the rest is for the store and the
@@ -58,11 +57,11 @@ public final class NodeHeap {
 
     private final HeapUsers users;
 
-    /// Whether the last collection left more in use than sessions may have.
-    /// Written under `shortageLock`.
-private volatile boolean isShort;
+    /// Whether the last collection left more in use than sessions may have. Written under
+    /// `shortageLock`.
+    private volatile boolean isShort;
 
-private final Object shortageLock = new Object();
+    private final Object shortageLock = new Object();
 
     private record Promise(long bytes, long nanos) {}
 
@@ -96,18 +95,18 @@ private final Object shortageLock = new Object();
         return isShort;
     }
 
-private void noteShortage() {
-boolean isNow;
-// A thread that measured earlier must not overwrite what another one measured later.
-synchronized (shortageLock) {
-isNow = !isFree(0);
-if (isNow && !isShort) {
-Interrupts.raise();
-} else if (!isNow && isShort) {
-Interrupts.lower();
-}
-isShort = isNow;
-}
+    private void noteShortage() {
+        boolean isNow;
+        // A thread that measured earlier must not overwrite what another one measured later.
+        synchronized (shortageLock) {
+            isNow = !isFree(0);
+            if (isNow && !isShort) {
+                Interrupts.raise();
+            } else if (!isNow && isShort) {
+                Interrupts.lower();
+            }
+            isShort = isNow;
+        }
         if (!isNow) {
             users.forgive();
         }

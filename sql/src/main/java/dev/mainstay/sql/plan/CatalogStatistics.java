@@ -4,20 +4,19 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.type.Formats;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The statistics that ANALYZE left in the catalog, with their values read.
 public final class CatalogStatistics implements Statistics {
 
-    /// Tables whose values are kept ready, for all sessions.
-    private static final int MOST_READY = 1000;
+    /// Of the statistics that are kept decoded, for all sessions.
+    private static final long CACHED_BYTES_MAX = 32 << 20;
 
-    private static final Map<Integer, Ready> READY = new ConcurrentHashMap<>();
+    private static final BoundedCache<Integer, Ready> READY = new BoundedCache<>(CACHED_BYTES_MAX);
 
     private final CatalogView catalog;
 
@@ -39,9 +38,7 @@ public final class CatalogStatistics implements Statistics {
                 || known.analyzed() != stored.analyzed()
                 || known.version() != table.version()) {
             known = new Ready(stored.analyzed(), table.version(), read(stored, table));
-            if (READY.size() >= MOST_READY) {
-                READY.clear();
-            }
+
             READY.put(relation, known);
         }
         return known.table();

@@ -9,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -96,7 +95,7 @@ final class Broadcast implements Feed.Listener, AutoCloseable {
         for (var change : revised.changes()) {
             var now = change.now();
             if (now != null && change.key().equals(CatalogKeys.MESSAGES)) {
-                hub.publish(decode(now.value()));
+                hub.publish(now.value());
             }
         }
     }
@@ -127,21 +126,16 @@ final class Broadcast implements Feed.Listener, AutoCloseable {
         return encoded.array();
     }
 
-    static List<Notification> decode(byte[] encoded) {
-        var notifications = new ArrayList<Notification>();
-        var from = ByteBuffer.wrap(encoded);
-        while (from.hasRemaining()) {
-            int process = from.getInt();
-            var channel = new byte[from.getInt()];
-            var payload = new byte[from.getInt()];
-            from.get(channel).get(payload);
-            notifications.add(
-                    new Notification(
-                            process,
-                            new String(channel, StandardCharsets.UTF_8),
-                            new String(payload, StandardCharsets.UTF_8)));
-        }
-        return notifications;
+    /// Reads the next notification.
+    static Notification decode(ByteBuffer from) {
+        int process = from.getInt();
+        var channel = new byte[from.getInt()];
+        var payload = new byte[from.getInt()];
+        from.get(channel).get(payload);
+        return new Notification(
+                process,
+                new String(channel, StandardCharsets.UTF_8),
+                new String(payload, StandardCharsets.UTF_8));
     }
 
     @Override

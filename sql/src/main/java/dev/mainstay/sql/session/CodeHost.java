@@ -152,7 +152,7 @@ final class CodeHost implements Host {
     public Savepoint savepoint() {
         // No client can write such a name.
         var name = "\0" + ++savepoints;
-        context.block.savepoint(name, context.portals.made());
+        context.block.savepoint(name, context.portals.made(), context.listening.mark());
         return new Savepoint() {
             @Override
             public void release() {

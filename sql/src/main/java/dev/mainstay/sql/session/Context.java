@@ -90,7 +90,7 @@ final class Context {
         this.env = new SessionEnv(this);
 
         this.listening = new Listening(this);
-        this.inbox = new Inbox(client::notifyLater);
+        this.inbox = new Inbox(client);
         Present present = this::transaction;
         env.offer(List.of(state, node, locks, listening, new SessionViews(this), present));
         env.offer(List.of(new SessionSignals(this), new AlterNode(this)));
@@ -287,14 +287,18 @@ final class Context {
         try {
             portals.commit();
             TemporarySchema.finish(this);
-            listening.write();
+
             var begun = block.begun();
             if (begun != null && !begun.deferred().isEmpty()) {
                 // The last statement's may be older than that of the code within it.
                 env.forgetCatalog();
                 // Deferred triggers must see what was acknowledged before the COMMIT.
                 isProvenSince &= isInside;
+                // Now, and not within the commit: they may send notifications.
+                begun.beginStatement(false);
+                begun.deferred().set(null, false);
             }
+            listening.write();
             block.commit(hasty);
         } catch (RuntimeException | Error e) {
             portals.rollbackTo(madeBefore);

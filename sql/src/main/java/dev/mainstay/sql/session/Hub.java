@@ -1,15 +1,23 @@
 package dev.mainstay.sql.session;
 
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Brings notifications to those of a node's sessions that listen. Any thread.
 final class Hub {
 
+    /// Beyond this, the listeners that are furthest behind are terminated.
+    private static final long WAITING_BYTES_MAX = 96 << 20;
+
+    private final AtomicLong waitingBytes = new AtomicLong();
     private final ReentrantLock monitor = new ReentrantLock();
 
     /// Guarded by `monitor`, so that all listeners get notifications in one order.
@@ -37,21 +45,60 @@ final class Hub {
         }
     }
 
-    void publish(List<Notification> notifications) {
-        var reached = new HashSet<Inbox>();
+    /// @param encoded what one transaction has sent
+    void publish(byte[] encoded) {
+        var channels = new HashSet<String>();
+        for (var unread = ByteBuffer.wrap(encoded); unread.hasRemaining(); ) {
+            channels.add(Broadcast.decode(unread).channel());
+        }
+        var batch = new Batch(encoded);
         monitor.lock();
         try {
-            for (var listener : listeners.entrySet()) {
-                for (var notification : notifications) {
-                    if (listener.getValue().contains(notification.channel())) {
-                        listener.getKey().put(notification);
-                        reached.add(listener.getKey());
-                    }
+            listeners.forEach((inbox, own) -> {
+                if (!Collections.disjoint(own, channels)) {
+                    inbox.put(batch, own);
                 }
+            });
+            while (waitingBytes.get() > WAITING_BYTES_MAX && !listeners.isEmpty()) {
+                var slowest =
+                        Collections.max(listeners.keySet(), Comparator.comparingLong(Inbox::bytes));
+                if (slowest.bytes() == 0) {
+                    return;
+                }
+                listeners.remove(slowest);
+                slowest.overflow();
             }
         } finally {
             monitor.unlock();
         }
-        reached.forEach(Inbox::ring);
+    }
+
+    /// The notifications of one transaction. They count as waiting while any inbox has them.
+    final class Batch {
+
+        private static final int DELIVERY_BYTES = 128;
+
+        private final byte[] encoded;
+        private final AtomicInteger inboxes = new AtomicInteger();
+
+        private Batch(byte[] encoded) {
+            this.encoded = encoded;
+        }
+
+        long bytes() {
+            return (long) DELIVERY_BYTES + encoded.length;
+        }
+
+        ByteBuffer open() {
+            return ByteBuffer.wrap(encoded);
+        }
+
+        void retain() {
+            waitingBytes.addAndGet(inboxes.getAndIncrement() == 0 ? bytes() : DELIVERY_BYTES);
+        }
+
+        void release() {
+            waitingBytes.addAndGet(inboxes.decrementAndGet() == 0 ? -bytes() : -DELIVERY_BYTES);
+        }
     }
 }

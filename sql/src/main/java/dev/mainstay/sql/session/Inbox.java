@@ -1,48 +1,81 @@
 package dev.mainstay.sql.session;
 
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Notifications on their way to one session. Filled by any thread, emptied by whoever writes to
-/// the client.
+/// the client. They stay encoded until then, so all listeners share one copy. Guarded by `this`.
 public final class Inbox {
 
-    /// A client that does not read misses notifications instead of filling the heap.
-    private static final int WAITING_MAX = 100_000;
+    /// What one transaction has sent, and the channels that the session listened to then.
+    private record Delivery(Hub.Batch batch, ByteBuffer unread, Set<String> channels) {}
 
-    private final Queue<Notification> waiting = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger count = new AtomicInteger();
-    private final Runnable arrival;
+    private final Queue<Delivery> waiting = new ArrayDeque<>();
+    private final Client client;
+    private long bytes;
+    private boolean isOverflowed;
 
-    /// @param arrival called, on the sender's thread, when there is something; must not block
-    Inbox(Runnable arrival) {
-        this.arrival = arrival;
+    Inbox(Client client) {
+        this.client = client;
     }
 
-    void put(Notification notification) {
-        if (count.incrementAndGet() <= WAITING_MAX) {
-            waiting.add(notification);
-        } else {
-            count.decrementAndGet();
+    void put(Hub.Batch batch, Set<String> channels) {
+        boolean wasEmpty;
+        synchronized (this) {
+            wasEmpty = waiting.isEmpty();
+            batch.retain();
+            bytes += batch.bytes();
+            waiting.add(new Delivery(batch, batch.open(), channels));
+        }
+        // Whoever empties the inbox goes on until nothing is left.
+        if (wasEmpty) {
+            client.notifyLater();
         }
     }
 
-    void ring() {
-        arrival.run();
+    synchronized long bytes() {
+        return bytes;
     }
 
-    public boolean isEmpty() {
-        return count.get() == 0;
-    }
-
-    /// The next one, or null.
-    public @Nullable Notification poll() {
-        var next = waiting.poll();
-        if (next != null) {
-            count.decrementAndGet();
+    /// The next notification, or null.
+    public synchronized @Nullable Notification poll() {
+        for (var first = waiting.peek(); first != null; first = waiting.peek()) {
+            while (first.unread.hasRemaining()) {
+                var next = Broadcast.decode(first.unread);
+                if (first.channels.contains(next.channel())) {
+                    return next;
+                }
+            }
+            removeFirst();
         }
-        return next;
+        return null;
+    }
+
+    synchronized void clear() {
+        while (!waiting.isEmpty()) {
+            removeFirst();
+        }
+    }
+
+    private void removeFirst() {
+        var batch = waiting.remove().batch;
+        bytes -= batch.bytes();
+        batch.release();
+    }
+
+    /// Ends the session: its client must not go on believing that it has heard everything.
+    void overflow() {
+        synchronized (this) {
+            isOverflowed = true;
+            clear();
+        }
+        client.terminate();
+    }
+
+    synchronized boolean isOverflowed() {
+        return isOverflowed;
     }
 }

@@ -18,6 +18,9 @@ final class Listening implements Channels {
     private static final int CHANNEL_BYTES_MAX = 63;
     private static final int PAYLOAD_BYTES_MAX = 7_999;
 
+    /// They are one value in the log.
+    private static final long SENT_BYTES_MAX = 16 << 20;
+
     private final Context context;
     private final Set<String> channels = new LinkedHashSet<>();
 
@@ -26,6 +29,7 @@ final class Listening implements Channels {
 
     private final List<Change> changes = new ArrayList<>();
     private final LinkedHashSet<Notification> sent = new LinkedHashSet<>();
+    private long sentBytes;
 
     /// Whether it hears channels already that its transaction may still give up.
     private boolean isEarly;
@@ -46,7 +50,33 @@ final class Listening implements Channels {
         if (bytes(payload) > PAYLOAD_BYTES_MAX) {
             throw invalid("payload string too long");
         }
-        sent.add(new Notification(context.processId, channel, payload));
+        var notification = new Notification(context.processId, channel, payload);
+        if (sent.contains(notification)) {
+            return;
+        }
+        long total = sentBytes + 3L * Integer.BYTES + bytes(channel) + bytes(payload);
+        if (total > SENT_BYTES_MAX) {
+            throw new SqlException(
+                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+                            "too many notifications in the NOTIFY queue")
+                    .withDetail("One transaction may send " + (SENT_BYTES_MAX >> 20) + " MB.");
+        }
+        sent.add(notification);
+        sentBytes = total;
+    }
+
+    /// For a savepoint: returns what takes back all that the transaction does here from now on.
+    Runnable mark() {
+        int changeCount = changes.size();
+        int sentCount = sent.size();
+        long bytes = sentBytes;
+        return () -> {
+            changes.subList(changeCount, changes.size()).clear();
+            while (sent.size() > sentCount) {
+                sent.removeLast();
+            }
+            sentBytes = bytes;
+        };
     }
 
     private static int bytes(String text) {
@@ -99,6 +129,7 @@ final class Listening implements Channels {
         }
         if (!sent.isEmpty()) {
             sent.clear();
+            sentBytes = 0;
             context.node.broadcast().deliver();
         }
     }
@@ -121,11 +152,13 @@ final class Listening implements Channels {
         }
         changes.clear();
         sent.clear();
+        sentBytes = 0;
     }
 
     void close() {
         if (!channels.isEmpty()) {
             context.node.broadcast().listen(context.inbox, Set.of());
         }
+        context.inbox.clear();
     }
 }

@@ -12,12 +12,15 @@ import org.jspecify.annotations.Nullable;
 final class StatementTimes {
 
     private static final int KINDS_MAX = 5_000;
+    private static final int TEXT_CHARACTERS_MAX = 100_000;
+    private static final int CHARACTERS_MAX = 8 << 20;
     private static final int TOLD_CHARACTERS_MAX = 500;
     private static final double MILLI = 1e6;
 
     private record Whose(int role, long id) {}
 
     private final Map<Whose, Sums> all = new HashMap<>();
+    private long characters;
 
     /// Times are milliseconds.
     private static final class Sums {
@@ -49,10 +52,17 @@ final class StatementTimes {
 
     synchronized void add(int role, Engine.Kind kind, long nanos, long rows) {
         var whose = new Whose(role, kind.id());
-        if (all.size() >= KINDS_MAX && !all.containsKey(whose)) {
-            forgetRare();
+        var sums = all.get(whose);
+        if (sums == null) {
+            var text = kind.text();
+            sums = new Sums(text.substring(0, Math.min(text.length(), TEXT_CHARACTERS_MAX)));
+            while (all.size() >= KINDS_MAX || characters + sums.text.length() > CHARACTERS_MAX) {
+                forgetRare();
+            }
+            all.put(whose, sums);
+            characters += sums.text.length();
         }
-        all.computeIfAbsent(whose, _ -> new Sums(kind.text())).add(nanos / MILLI, rows);
+        sums.add(nanos / MILLI, rows);
     }
 
     private void forgetRare() {
@@ -62,10 +72,12 @@ final class StatementTimes {
                 .map(Map.Entry::getKey)
                 .toList()
                 .forEach(all::remove);
+        characters = all.values().stream().mapToLong(sums -> sums.text.length()).sum();
     }
 
     synchronized void clear() {
         all.clear();
+        characters = 0;
     }
 
     /// With texts that fit into one message together.

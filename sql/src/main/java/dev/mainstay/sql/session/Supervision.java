@@ -116,6 +116,11 @@ final class Supervision implements HeapUser.Owner {
     }
 
     @Nullable SqlException eviction() {
+        if (context.inbox.isOverflowed()) {
+            return new SqlException(
+                    SqlState.OUT_OF_MEMORY,
+                    "terminating connection because too many notifications wait for it");
+        }
         return heap.isTerminated()
                 ? new SqlException(
                                 SqlState.OUT_OF_MEMORY,
@@ -131,6 +136,9 @@ final class Supervision implements HeapUser.Owner {
                 context,
                 object ->
                         shared.contains(object)
+                                || object instanceof NodeHeap
+                                || (object instanceof Context other
+                                        && other.processId != context.processId)
                                 || object instanceof Snapshot
                                 || object instanceof PgType,
                 MEASURED_OBJECTS_MAX);

@@ -41,12 +41,6 @@ final class TransactionBlock {
         }
     }
 
-    /// @param mark of the store's transaction
-    /// @param advisory the mark of the advisory locks
-    /// @param portals how many portals had been made
-    /// @param modes that come back with it
-    private record Savepoint(String name, int mark, int advisory, long portals, Modes modes) {}
-
     /// What BEGIN and SET TRANSACTION choose. `isolation` is PostgreSQL's name.
     record Modes(String isolation, boolean isReadOnly, boolean isDeferrable) {}
 
@@ -363,9 +357,10 @@ final class TransactionBlock {
         }
     }
 
-    void savepoint(String name, long portals) {
+    void savepoint(String name, long portals, Runnable undo) {
         settings.mark(savepoints.size());
-        savepoints.add(new Savepoint(name, transaction().mark(), advisory.mark(), portals, modes));
+        savepoints.add(
+                new Savepoint(name, transaction().mark(), advisory.mark(), portals, modes, undo));
     }
 
     void release(String name) {
@@ -386,6 +381,7 @@ final class TransactionBlock {
         transaction().rollbackTo(savepoint.mark());
         advisory.rollbackTo(savepoint.advisory());
         settings.rollbackTo(place);
+        savepoint.undo().run();
         modes = savepoint.modes();
         // A block of code can have savepoints without BEGIN.
         state = state == State.IMPLICIT ? state : State.OPEN;

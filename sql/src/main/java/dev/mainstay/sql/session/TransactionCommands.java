@@ -91,7 +91,8 @@ final class TransactionCommands {
 
     private Running savepoint(@Nullable String name) {
         checkBlock("SAVEPOINT");
-        context.block.savepoint(String.valueOf(name), context.portals.made());
+        context.block.savepoint(
+                String.valueOf(name), context.portals.made(), context.listening.mark());
         return Running.done("SAVEPOINT");
     }
 

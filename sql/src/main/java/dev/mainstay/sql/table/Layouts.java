@@ -1,18 +1,17 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.type.PgType;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The layouts of tables that were used, by descriptor. Any thread.
 public final class Layouts {
 
-    private static final int COUNT_MAX = 10_000;
+    private static final long CACHED_BYTES_MAX = 48 << 20;
 
-    private final Map<Same, TableLayout> known = new ConcurrentHashMap<>();
+    private final BoundedCache<Same, TableLayout> known = new BoundedCache<>(CACHED_BYTES_MAX);
 
     /// A descriptor as this very object: uncommitted ones may have the same number and version.
     private record Same(Relation table) {
@@ -33,9 +32,7 @@ public final class Layouts {
         // Descriptors are shared by everybody who sees the same catalog, so most look-ups find it.
         var layout = known.get(new Same(table));
         if (layout == null || !layout.isOf(typeOf)) {
-            if (known.size() >= COUNT_MAX) {
-                known.clear();
-            }
+
             layout = new TableLayout(table, typeOf);
             known.put(new Same(table), layout);
         }

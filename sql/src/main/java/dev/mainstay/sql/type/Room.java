@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.NodeHeap;
@@ -21,6 +22,7 @@ public final class Room {
     /// 53200 before so many bytes are taken at once, if no value may be so large or the node has no
     /// room for it now.
     public static void check(long bytes) {
+        Interrupts.check();
         if (bytes > MAX_BYTES) {
             throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
                     .withDetail("Failed on request of size " + bytes + ".");

@@ -69,7 +69,7 @@ public final class Transition {
     public Transition(ByteReader rows) {
         stored = new StateReader(rows);
         versions = new NewestVersions(stored);
-        recent = new Recent(rows);
+        recent = new Recent(rows, Recent.BYTES_MAX);
         outcomes = new Outcomes(rows);
         staged = new StagedParts(rows);
     }
@@ -302,11 +302,9 @@ public final class Transition {
                 return conflict;
             }
         }
-        for (var range : commit.ranges()) {
-            var conflict = check(range, commit.readAt(), draft);
-            if (conflict != null) {
-                return conflict;
-            }
+        var changed = check(commit.ranges(), commit.readAt(), draft);
+        if (changed != null) {
+            return changed;
         }
         if (writesTwice(commit.writes())) {
             return failed(Failure.DUPLICATE_KEY, draft);
@@ -347,17 +345,29 @@ public final class Transition {
         return holds ? null : new Conflict(expect.key(), changedAt);
     }
 
-    private @Nullable Conflict check(KeyRange range, long readAt, Draft draft) {
+    private @Nullable Conflict check(List<KeyRange> ranges, long readAt, Draft draft) {
+        if (ranges.isEmpty()) {
+            return null;
+        }
         long bound = draft.recentBound();
         if (readAt < bound) {
-            return new Conflict(range.from(), bound);
+            return new Conflict(ranges.getFirst().from(), bound);
         }
-        var before = recent.firstChanged(range, readAt, bound);
-        var drafted = draft.firstChanged(range, readAt);
-        var key = firstOf(before, drafted);
-        return key == null
-                ? null
-                : new Conflict(key, Math.max(recent.changedAt(key), draft.changedAt(key)));
+        var hit = recent.firstChanged(ranges, readAt);
+        for (int i = 0; i < ranges.size(); i++) {
+            var stored = hit != null && hit.range() == i ? hit : null;
+            var key =
+                    firstOf(
+                            stored == null ? null : stored.key(),
+                            draft.firstChanged(ranges.get(i), readAt));
+            if (key != null) {
+                // A change in the draft is newer than every stored one.
+                return new Conflict(
+                        key,
+                        Math.max(stored == null ? 0 : stored.revision(), draft.changedAt(key)));
+            }
+        }
+        return null;
     }
 
     private static @Nullable Key firstOf(@Nullable Key one, @Nullable Key other) {

@@ -1,9 +1,8 @@
 package dev.mainstay.sql.function.format;
 
+import dev.mainstay.sql.memory.BoundedCache;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// A template for dates and times, taken apart.
@@ -36,16 +35,15 @@ record DateTemplate(List<Node> nodes) {
             Ordinal ordinal,
             String text) {}
 
-    private static final int CACHE_MAX = 1000;
-    private static final Map<String, DateTemplate> CACHE = new ConcurrentHashMap<>();
+    private static final long CACHED_BYTES_MAX = 2 << 20;
+    private static final BoundedCache<String, DateTemplate> CACHE =
+            new BoundedCache<>(CACHED_BYTES_MAX);
 
     static DateTemplate of(String template) {
         var known = CACHE.get(template);
         if (known == null) {
             known = parse(template);
-            if (CACHE.size() >= CACHE_MAX) {
-                CACHE.clear();
-            }
+
             CACHE.put(template, known);
         }
         return known;

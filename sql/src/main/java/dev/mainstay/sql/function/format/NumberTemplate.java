@@ -2,10 +2,9 @@ package dev.mainstay.sql.function.format;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.BoundedCache;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// A template for numbers, taken apart, with what its fields say together. Immutable once parsed.
@@ -49,8 +48,9 @@ final class NumberTemplate {
         AFTER
     }
 
-    private static final int CACHE_MAX = 1000;
-    private static final Map<String, NumberTemplate> CACHE = new ConcurrentHashMap<>();
+    private static final long CACHED_BYTES_MAX = 2 << 20;
+    private static final BoundedCache<String, NumberTemplate> CACHE =
+            new BoundedCache<>(CACHED_BYTES_MAX);
 
     final List<Node> nodes = new ArrayList<>();
 
@@ -87,9 +87,7 @@ final class NumberTemplate {
         if (known == null) {
             known = new NumberTemplate();
             known.parse(template);
-            if (CACHE.size() >= CACHE_MAX) {
-                CACHE.clear();
-            }
+
             CACHE.put(template, known);
         }
         return known;

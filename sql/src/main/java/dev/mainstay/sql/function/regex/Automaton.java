@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.regex;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.regex.Re.Side;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -19,6 +20,9 @@ final class Automaton {
     private static final long MAX_BITS = 32_000_000;
 
     private static final int MAX_STATES = 5_000;
+
+    /// About what a state takes with its moves.
+    private static final int STATE_BYTES = 1_024;
 
     private final Program program;
     private final boolean isSearch;
@@ -129,10 +133,12 @@ final class Automaton {
             states = new ConcurrentHashMap<>();
         }
         states.put(state, state);
+        Regex.grow(STATE_BYTES + 4L * state.waiting.length);
         return state;
     }
 
     private Move move(State state, Characters text, int at) {
+        Interrupts.check();
         int ahead = program.isBackward() ? at - 1 : at;
         int c = ahead < 0 || ahead >= text.length() ? -1 : text.at(ahead);
         if (program.hasLooks()) {

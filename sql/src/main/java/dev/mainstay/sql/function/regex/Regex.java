@@ -1,17 +1,20 @@
 package dev.mainstay.sql.function.regex;
 
+import dev.mainstay.sql.memory.BoundedCache;
 import java.util.BitSet;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A compiled pattern. Any thread.
 public final class Regex {
 
-    private static final int MAX_CACHED = 500;
+    private static final long CACHED_BYTES_MAX = 8 << 20;
 
-    private static final Map<Key, Regex> CACHE = new ConcurrentHashMap<>();
+    private static final BoundedCache<Key, Regex> CACHE = new BoundedCache<>(CACHED_BYTES_MAX);
+
+    /// What automata have grown by since the cache was last emptied.
+    private static final AtomicLong GROWN = new AtomicLong();
 
     private record Key(String pattern, Options options) {}
 
@@ -48,9 +51,7 @@ public final class Regex {
         var known = CACHE.get(key);
         if (known == null) {
             known = compile(pattern, options);
-            if (CACHE.size() >= MAX_CACHED) {
-                CACHE.clear();
-            }
+
             CACHE.put(key, known);
         }
         return known;
@@ -165,6 +166,14 @@ public final class Regex {
             return places[2 * number] < 0
                     ? null
                     : text.slice(places[2 * number], places[2 * number + 1]);
+        }
+    }
+
+    /// An automaton builds its states while it runs, after the cache has measured it.
+    static void grow(long bytes) {
+        if (GROWN.addAndGet(bytes) > 2 * CACHED_BYTES_MAX) {
+            GROWN.set(0);
+            CACHE.clear();
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type.json;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ final class JsonLexer {
     }
 
     Token next() {
+        Interrupts.check();
         int at = end;
         while (at < input.length() && isSpace(input.charAt(at))) {
             if (input.charAt(at++) == '\n') {

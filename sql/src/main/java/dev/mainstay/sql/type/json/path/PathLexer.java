@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type.json.path;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.Locale;
@@ -58,6 +59,7 @@ final class PathLexer {
     }
 
     void next() {
+        Interrupts.check();
         skipBlanks();
         start = at;
         if (at == input.length()) {

@@ -1,0 +1,70 @@
+package dev.mainstay.sql.memory;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// A cache that is bounded in bytes. It has two generations: when the young one is full, it becomes
+/// the old one, and the old one is forgotten. Any thread.
+public final class BoundedCache<K, V> {
+
+    private static final int ENTRY_BYTES = 96;
+    private static final int MEASURED_OBJECTS_MAX = 100_000;
+
+    private record Entry<V>(V value, long bytes) {}
+
+    private final long generationBytes;
+
+    /// Both volatile: replaced together under `this`.
+    private volatile Map<K, Entry<V>> young = new ConcurrentHashMap<>();
+
+    private volatile Map<K, Entry<V>> old = Map.of();
+
+    /// Guarded by `this`.
+    private long youngBytes;
+
+    public BoundedCache(long bytesMax) {
+        this.generationBytes = bytesMax / 2;
+    }
+
+    public @Nullable V get(K key) {
+        var found = young.get(key);
+        if (found == null) {
+            found = old.get(key);
+            if (found != null) {
+                put(key, found.value, found.bytes - ENTRY_BYTES);
+            }
+        }
+        return found == null ? null : found.value;
+    }
+
+    /// Keeps the value, and measures it and its key.
+    public void put(K key, V value) {
+        var size = DeepSize.of(new Object[] {key, value}, _ -> false, MEASURED_OBJECTS_MAX);
+        put(key, value, size.isWhole() ? size.bytes() : generationBytes);
+    }
+
+    /// Keeps the value, unless it would take more than a quarter of a generation.
+    ///
+    /// @param bytes at least what key and value take
+    public synchronized void put(K key, V value, long bytes) {
+        if (bytes > generationBytes / 4) {
+            young.remove(key);
+            return;
+        }
+        var entry = new Entry<>(value, bytes + ENTRY_BYTES);
+        if (youngBytes + entry.bytes > generationBytes) {
+            old = young;
+            young = new ConcurrentHashMap<>();
+            youngBytes = 0;
+        }
+        var replaced = young.put(key, entry);
+        youngBytes += entry.bytes - (replaced == null ? 0 : replaced.bytes);
+    }
+
+    public synchronized void clear() {
+        old = Map.of();
+        young = new ConcurrentHashMap<>();
+        youngBytes = 0;
+    }
+}

@@ -1,0 +1,124 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.MemoryReplica;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Statements that are very long or take much memory, and notifications.
+class LargeStatementsTest {
+
+    private final Database database = MemoryReplica.database();
+    private final Sessions sessions =
+            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 1);
+    private final TextClient client = new TextClient();
+    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+
+    @AfterEach
+    void close() {
+        session.close();
+        sessions.close();
+    }
+
+    private String ask(String sql) {
+        return client.ask(session, sql);
+    }
+
+    private static String list(int count, String separator, String item) {
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(i -> item.replace("#", Integer.toString(i)))
+                .collect(Collectors.joining(separator));
+    }
+
+    private List<String> heard() {
+        var payloads = new ArrayList<String>();
+        for (var next = session.inbox().poll(); next != null; next = session.inbox().poll()) {
+            payloads.add(next.payload());
+        }
+        return payloads;
+    }
+
+    @Test
+    void thousandsOfOrs_useIndexes_andGiveEachRowOnce() {
+        ask("create table t (a int, b int, c int, primary key (a, b)); create index on t (c)");
+        ask("insert into t select i, i % 3, i from generate_series(1, 5000) i; analyze t");
+        var pairs = "(a, b) in (" + list(3000, ",", "(#, # % 3)") + ")";
+        var overlapping = list(1000, " or ", "a between # and # + 2 or c = #");
+
+        assertThat(ask("select count(*) from t where " + pairs)).startsWith("3000\n");
+        assertThat(ask("explain select * from t where " + pairs)).doesNotContain("Seq Scan");
+        assertThat(ask("select count(*) from t where " + overlapping)).startsWith("1002\n");
+        assertThat(ask("select a from t where c % 2 = 0 and (" + overlapping + ") for update"))
+                .endsWith("SELECT 501\n");
+        assertThat(ask("update t set c = c + 1 where " + overlapping)).isEqualTo("UPDATE 1002\n");
+    }
+
+    @Test
+    void planning_obeysTheStatementTimeout() {
+        ask("create view v0 as select 1 a");
+        for (int i = 1; i <= 28; i++) {
+            ask("create view v%d as select x.a from v%d x, v%<d y".formatted(i, i - 1));
+        }
+        ask("set statement_timeout = 100");
+
+        assertThat(ask("explain select * from v28")).startsWith("! 57014");
+    }
+
+    @Test
+    @Tag("long")
+    void sessionThatFillsTheHeap_getsAnError_andGoesOn() {
+        var answer =
+                ask(
+                        "do $$ declare a text[]; begin for i in 1..1000000 loop"
+                                + " a[i] := repeat('x', 500000) || i; end loop; end $$");
+
+        assertThat(answer).startsWith("! 53200");
+        assertThat(ask("select 1")).startsWith("1\n");
+    }
+
+    @Test
+    void notifyAndListen_areUndoneWithTheirSavepoint() {
+        ask("listen c");
+        ask("begin; notify c, 'a'; savepoint s; notify c, 'a'; notify c, 'b'; unlisten c");
+        ask("listen d; rollback to s; commit");
+        ask("do $$ begin notify c, 'c'; perform 1 / 0; exception when others then null; end $$");
+        ask("notify c, 'e'; notify d, 'f'");
+
+        assertThat(heard()).containsExactly("a", "e");
+    }
+
+    @Test
+    void notifyOfADeferredTrigger_isDelivered() {
+        ask(
+                "create table t (a int); create function f() returns trigger language plpgsql as"
+                        + " $$ begin notify c, 'deferred'; return null; end $$; create constraint"
+                        + " trigger g after insert on t deferrable initially deferred for each row"
+                        + " execute function f(); listen c");
+        ask("insert into t values (1)");
+
+        assertThat(heard()).containsExactly("deferred");
+    }
+
+    @Test
+    void manyNotifications_allArrive_orFailTheirTransaction() {
+        ask("listen c");
+        var send =
+                "select count(pg_notify('c', repeat('x', %d) || i))"
+                        + " from generate_series(1, 200000) i";
+
+        assertThat(ask(send.formatted(7000))).startsWith("! 54000");
+        assertThat(ask(send.formatted(1))).startsWith("200000\n");
+        assertThat(heard()).hasSize(200_000);
+    }
+}
