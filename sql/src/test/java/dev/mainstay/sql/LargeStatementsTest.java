@@ -66,13 +66,14 @@ class LargeStatementsTest {
 
     @Test
     void planning_obeysTheStatementTimeout() {
-        ask("create view v0 as select 1 a");
-        for (int i = 1; i <= 28; i++) {
-            ask("create view v%d as select x.a from v%d x, v%<d y".formatted(i, i - 1));
+        // Each level doubles the tree that the planner makes of it.
+        var doubling = "a";
+        for (int i = 0; i < 40; i++) {
+            doubling = "(" + doubling + " between 0 and 1)::int";
         }
-        ask("set statement_timeout = 100");
+        ask("create table t (a int); set statement_timeout = 100");
 
-        assertThat(ask("explain select * from v28")).startsWith("! 57014");
+        assertThat(ask("explain select " + doubling + " from t")).startsWith("! 57014");
     }
 
     @Test
