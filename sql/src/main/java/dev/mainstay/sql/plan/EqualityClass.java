@@ -4,7 +4,9 @@ import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Expressions that are equal in every row that counts: from `a.x = b.y AND b.y = 5` follows `a.x =
@@ -18,6 +20,7 @@ final class EqualityClass {
     final int region;
 
     final List<Member> members = new ArrayList<>();
+    private final Set<Integer> types = new HashSet<>();
 
     /// @param type as the operator takes it
     record Member(Expr expression, int type, long tables) {}
@@ -27,13 +30,9 @@ final class EqualityClass {
         this.region = region;
     }
 
-    @Nullable Member find(Expr expression, int type) {
-        for (var member : members) {
-            if (member.type() == type && member.expression().equals(expression)) {
-                return member;
-            }
-        }
-        return null;
+    void add(Member member) {
+        members.add(member);
+        types.add(member.type());
     }
 
     /// A member that is the same for all rows, or null.
@@ -59,11 +58,9 @@ final class EqualityClass {
 
     /// Whether there is an equality for members of these types.
     boolean accepts(int type) {
-        for (var member : members) {
-            if (OperatorFamilies.operator(family, type, member.type(), OperatorFamilies.EQUAL) == 0
-                    || OperatorFamilies.operator(
-                                    family, member.type(), type, OperatorFamilies.EQUAL)
-                            == 0) {
+        for (int own : types) {
+            if (OperatorFamilies.operator(family, type, own, OperatorFamilies.EQUAL) == 0
+                    || OperatorFamilies.operator(family, own, type, OperatorFamilies.EQUAL) == 0) {
                 return false;
             }
         }

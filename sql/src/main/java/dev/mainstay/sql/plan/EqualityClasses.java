@@ -3,7 +3,9 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.function.Operators;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// All [EqualityClass]es of a level.
@@ -11,6 +13,9 @@ final class EqualityClasses {
 
     private final Level level;
     private final List<EqualityClass> classes = new ArrayList<>();
+    private final Map<Membership, EqualityClass> byMember = new HashMap<>();
+
+    private record Membership(int family, int region, Expr expression, int type) {}
 
     EqualityClasses(Level level) {
         this.level = level;
@@ -47,8 +52,8 @@ final class EqualityClasses {
         }
         if (a == null && b == null) {
             var made = new EqualityClass(family, region);
-            made.members.add(member(left, leftType));
-            made.members.add(member(right, rightType));
+            enter(made, member(left, leftType));
+            enter(made, member(right, rightType));
             classes.add(made);
             return true;
         }
@@ -63,7 +68,7 @@ final class EqualityClasses {
                 return false;
             }
         }
-        a.members.addAll(b.members);
+        b.members.forEach(member -> enter(a, member));
         classes.remove(b);
         return true;
     }
@@ -72,7 +77,7 @@ final class EqualityClasses {
         if (!known.accepts(type)) {
             return false;
         }
-        known.members.add(member(expression, type));
+        enter(known, member(expression, type));
         return true;
     }
 
@@ -80,15 +85,15 @@ final class EqualityClasses {
         return new EqualityClass.Member(expression, type, level.bits(expression));
     }
 
+    private void enter(EqualityClass known, EqualityClass.Member member) {
+        known.add(member);
+        byMember.put(
+                new Membership(known.family, known.region, member.expression(), member.type()),
+                known);
+    }
+
     private @Nullable EqualityClass find(int family, int region, Expr expression, int type) {
-        for (var known : classes) {
-            if (known.family == family
-                    && known.region == region
-                    && known.find(expression, type) != null) {
-                return known;
-            }
-        }
-        return null;
+        return byMember.get(new Membership(family, region, expression, type));
     }
 
     /// `outside = inside` of an outer join, where `outside` is a constant: then only rows with that

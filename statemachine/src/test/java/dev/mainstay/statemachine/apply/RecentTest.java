@@ -31,7 +31,7 @@ class RecentTest {
     @Test
     void answers_areTheSame_howeverLittleIsInMemory() {
         var store = new MemoryByteStore();
-        try (var batch = store.batch()) {
+        try (var batch = store.newBatch()) {
             var writer = new ChangeRows.Writer(0, batch);
             for (int revision = 1; revision <= REVISIONS; revision++) {
                 var touched = List.of(new ChangeRows.Touched(key(), true, 0));
