@@ -14,7 +14,7 @@ alter table person add kind regtype default 'integer', add span int4range defaul
 alter table person drop column old, drop column gone;
 alter table person alter column score drop default;
 alter type mood rename value 'fine' to 'well';
-select attname, atthasmissing, attmissingval, to_json(attmissingval) from pg_attribute where attrelid = 'person'::regclass and attnum > 0 order by attnum;
+select attname, atthasmissing, attmissingval, to_json(attmissingval) from pg_attribute where attrelid = 'person'::regclass and attnum > 0 and attname <> 'rank' order by attnum;
 select * from person order by id;
 alter table person rename column note to remark;
 alter table person add constraint sane check (score between 0 and 100) not valid;

@@ -156,7 +156,10 @@ final class ExpressionText {
             Constants.write(out, constant, Constants.Label.NEVER);
         } else {
             out.open();
-            operand(out, argument, false, expression);
+            // A row shows its type, unless a domain over that type says it.
+            boolean isRow =
+                    argument instanceof Expr.Row && !(expression instanceof Expr.CoerceToDomain);
+            operand(out, argument, isRow, expression);
             if (out.layout.isExact() && argument instanceof Expr.ArrayOf array) {
                 // Else the elements would be converted, one by one.
                 out.add("::" + out.names.type(array.type(), -1));
