@@ -21,13 +21,17 @@ import org.jspecify.annotations.Nullable;
 /// known to be harmless, so whatever the engine learns later is strict.
 final class Proofs {
 
-    /// They tell about the node or the session. Monitors ask for them when no majority answers.
+    /// They tell about the node or the session, or give up the session's locks. Clients need them
+    /// when no majority answers.
     private static final Set<String> LOCAL_FUNCTIONS =
             Set.of(
                     "pg_is_in_recovery",
                     "pg_last_wal_receive_lsn",
                     "pg_last_wal_replay_lsn",
                     "pg_last_xact_replay_timestamp",
+                    "pg_advisory_unlock",
+                    "pg_advisory_unlock_shared",
+                    "pg_advisory_unlock_all",
                     "pg_backend_pid",
                     "version");
 
@@ -57,8 +61,12 @@ final class Proofs {
     private static boolean isLocal(@Nullable Expression expression) {
         return expression instanceof Expression.AConst
                 || (expression instanceof Expression.FuncCall call
-                        && call.args().isEmpty()
+                        && call.args().stream().allMatch(Proofs::isValue)
                         && LOCAL_FUNCTIONS.contains(call.funcname().getLast()));
+    }
+
+    private static boolean isValue(Expression argument) {
+        return argument instanceof Expression.AConst || argument instanceof Expression.ParamRef;
     }
 
     private static boolean isPlainInsert(Query query, Plan.Statement plan, CatalogView catalog) {

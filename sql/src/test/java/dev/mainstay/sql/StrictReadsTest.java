@@ -192,8 +192,10 @@ class StrictReadsTest {
 
     @Test
     void constantsAndPlainInserts_costNoStrictRead() {
+        ask("select pg_advisory_lock(7)");
         long before = here.proofs();
 
+        assertThat(ask("select pg_advisory_unlock(7)")).startsWith("t");
         assertThat(ask("select 1, 'a'; select pg_is_in_recovery()")).doesNotContain("! ");
         assertThat(ask("insert into plain values (1, 'sad'), (nextval('s') + 1, null) returning a"))
                 .startsWith("1");
