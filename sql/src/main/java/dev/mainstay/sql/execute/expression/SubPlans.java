@@ -77,8 +77,20 @@ final class SubPlans {
             values.add(row[0]);
             isNested |= row[0] instanceof PgArray && !elementType.isArray();
         }
-        return isNested
-                ? Containers.nest(elementType, values.toArray())
-                : PgArray.of(elementType, values.toArray());
+        if (!isNested) {
+            return PgArray.of(elementType, values.toArray());
+        }
+        values.forEach(SubPlans::checkAccumulated);
+        return Containers.nest(elementType, values.toArray());
+    }
+
+    private static void checkAccumulated(@Nullable Object part) {
+        if (!(part instanceof PgArray array)) {
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
+        }
+        if (array.dimensions() == 0) {
+            throw new SqlException(SqlState.ARRAY_ELEMENT_ERROR, "cannot accumulate empty arrays");
+        }
     }
 }
