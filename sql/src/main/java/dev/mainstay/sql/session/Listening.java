@@ -19,7 +19,7 @@ final class Listening implements Channels {
     private static final int PAYLOAD_BYTES_MAX = 7_999;
 
     /// They are one value in the log.
-    private static final long SENT_BYTES_MAX = 16 << 20;
+    private static final long SENT_BYTES_MAX = 10 << 20;
 
     private final Context context;
     private final Set<String> channels = new LinkedHashSet<>();
