@@ -80,7 +80,9 @@ public sealed interface TableStmt extends Statement {
     record AlterSeqStmt(RangeVar sequence, List<DefElem> options, boolean missingOk)
             implements TableStmt {}
 
-    record TruncateStmt(List<RangeVar> relations, boolean restartSeqs, DropBehavior behavior)
+    /// @param isEmpty the tables are known to have no rows, so readers need not be kept out
+    record TruncateStmt(
+            List<RangeVar> relations, boolean restartSeqs, DropBehavior behavior, boolean isEmpty)
             implements TableStmt {}
 
     record RefreshMatViewStmt(boolean concurrent, boolean skipData, RangeVar relation)

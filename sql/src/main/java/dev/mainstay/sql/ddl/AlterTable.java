@@ -67,6 +67,7 @@ final class AlterTable {
                         case AlterTableCmd.AddConstraint(var constraint)
                                 when constraint.fk() != null ->
                                 TableLock.SHARE_ROW_EXCLUSIVE;
+                        case AlterTableCmd.SwitchTrigger _ -> TableLock.SHARE_ROW_EXCLUSIVE;
                         default -> TableLock.ACCESS_EXCLUSIVE;
                     };
             strongest = Math.max(strongest, mode);

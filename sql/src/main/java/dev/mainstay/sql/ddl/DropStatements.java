@@ -33,7 +33,9 @@ final class DropStatements {
                 nodes.add(node);
             }
         }
-        new Drops(ddl).drop(nodes, statement.behavior());
+        // Readers keep a dropped index in their snapshots.
+        int mode = statement.concurrent() ? TableLock.SHARE : TableLock.ACCESS_EXCLUSIVE;
+        new Drops(ddl, mode).drop(nodes, statement.behavior());
     }
 
     /// Null for what is missing, where that is fine.

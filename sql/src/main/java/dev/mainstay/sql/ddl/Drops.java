@@ -15,6 +15,7 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.TableLock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +32,16 @@ final class Drops {
     /// Relations that stay and lose something.
     private final Map<Integer, RelationDraft> changed = new HashMap<>();
 
+    /// Of the locks on the tables.
+    private final int mode;
+
     Drops(Ddl ddl) {
+        this(ddl, TableLock.ACCESS_EXCLUSIVE);
+    }
+
+    Drops(Ddl ddl, int mode) {
         this.ddl = ddl;
+        this.mode = mode;
     }
 
     void drop(List<Node> targets, DropBehavior behavior) {
@@ -40,7 +49,7 @@ final class Drops {
             return;
         }
         var nodes = new DropPlan(ddl.view()).of(targets, behavior, this::tell);
-        lock(nodes);
+        lock(targets, nodes);
         for (var node : nodes) {
             var whole = relationOf(node);
             boolean isPart =
@@ -75,7 +84,7 @@ final class Drops {
     }
 
     /// In one order for everybody.
-    private void lock(List<Node> nodes) {
+    private void lock(List<Node> targets, List<Node> nodes) {
         var tables = new TreeMap<Integer, Relation>();
         for (var node : nodes) {
             var relation = relationOf(node);
@@ -85,6 +94,7 @@ final class Drops {
         }
         var changing = Set.copyOf(tables.keySet());
         var gone = Set.copyOf(nodes);
+        var parents = new ArrayList<Relation>();
         for (var relation : ddl.view().relations()) {
             if (rules(relation).anyMatch(gone::contains)) {
                 tables.put(relation.oid(), relation);
@@ -103,15 +113,21 @@ final class Drops {
                                 || gone.contains(
                                         new Node(BuiltIn.CLASS_CONSTRAINT, constraint.oid(), 0)))) {
                     tables.putIfAbsent(parent.oid(), parent);
+                    if (!isGone
+                            && targets.contains(
+                                    new Node(BuiltIn.CLASS_CONSTRAINT, constraint.oid(), 0))) {
+                        parents.add(parent);
+                    }
                 }
             }
         }
         for (var relation : tables.values()) {
-            ddl.lock(relation, TableLock.ACCESS_EXCLUSIVE);
+            ddl.lock(relation, mode);
             if (changing.contains(relation.oid())) {
                 ddl.checkUnused(relation, command(relation, nodes));
             }
         }
+        parents.forEach(parent -> ddl.checkUnused(parent, "ALTER TABLE"));
     }
 
     /// What a table can lose while it is in use: checks and triggers that wait go with it.

@@ -97,7 +97,11 @@ final class Renames {
         var relation = found.relation();
         ddl.permissions().checkOwner(found);
         ddl.permissions().checkCreate(relation.namespace());
-        ddl.lock(relation, TableLock.ACCESS_EXCLUSIVE);
+        ddl.lock(
+                relation,
+                found.index() == null
+                        ? TableLock.ACCESS_EXCLUSIVE
+                        : TableLock.SHARE_UPDATE_EXCLUSIVE);
         var name = statement.newname();
         new NewRelations(ddl).exists(relation.namespace(), name, false);
         var index = found.index();

@@ -12,6 +12,7 @@ import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.txn.TableLock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -165,6 +166,8 @@ final class Rewording {
                 var draft = new RelationDraft(relation);
                 write(draft, known);
                 if (!isSame(draft.build(), relation)) {
+                    // The texts mean what they meant, so readers and writers may go on.
+                    ddl.locks.lock(relation, TableLock.SHARE_UPDATE_EXCLUSIVE);
                     ddl.put(draft.build());
                 }
             }

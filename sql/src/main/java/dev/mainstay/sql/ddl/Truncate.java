@@ -37,7 +37,7 @@ final class Truncate {
         }
         for (var table : tables.values()) {
             AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
-            ddl.lock(table, TableLock.ACCESS_EXCLUSIVE);
+            ddl.lock(table, statement.isEmpty() ? TableLock.EXCLUSIVE : TableLock.ACCESS_EXCLUSIVE);
             ddl.checkUnused(table, "TRUNCATE");
         }
         tables.values().forEach(table -> fire(table, true));

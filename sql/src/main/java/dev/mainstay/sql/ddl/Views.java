@@ -260,7 +260,7 @@ final class Views {
             throw Errors.syntax(
                     "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together");
         }
-        ddl.lock(view, TableLock.ACCESS_EXCLUSIVE);
+        ddl.lock(view, statement.concurrent() ? TableLock.EXCLUSIVE : TableLock.ACCESS_EXCLUSIVE);
         var draft = new RelationDraft(view);
         draft.isPopulated = !statement.skipData();
         var fresh = new Rebuild(ddl).empty(view, draft);

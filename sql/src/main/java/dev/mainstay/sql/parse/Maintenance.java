@@ -196,7 +196,7 @@ final class Maintenance {
         if (isRestart || t.accept(CONTINUE)) {
             t.expect(IDENTITY);
         }
-        return new TruncateStmt(tables, isRestart, Names.behavior(t));
+        return new TruncateStmt(tables, isRestart, Names.behavior(t), false);
     }
 
     static RefreshMatViewStmt refresh(Tokens t) {

@@ -6,6 +6,7 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import java.util.List;
@@ -13,8 +14,6 @@ import java.util.List;
 /// Makes an empty table as good as new, so that any amount of rows can go into it in one
 /// transaction: the store takes those of a new table piece by piece.
 final class FreshTable {
-
-    private static final int ACCESS_EXCLUSIVE = 8;
 
     private final Context context;
 
@@ -34,7 +33,7 @@ final class FreshTable {
                                 .lockTable(
                                         table.oid(),
                                         table.key().bytes(),
-                                        ACCESS_EXCLUSIVE,
+                                        TableLock.EXCLUSIVE,
                                         Wait.NEVER);
         if (!isFree) {
             return table;
@@ -43,7 +42,7 @@ final class FreshTable {
         if (!isEmpty(rows)) {
             return table;
         }
-        var truncate = new TruncateStmt(List.of(name), false, DropBehavior.RESTRICT);
+        var truncate = new TruncateStmt(List.of(name), false, DropBehavior.RESTRICT, true);
         context.engine().define(source(new RawStmt(truncate, 0, 0)), context.work());
         context.beginStatement(true);
         return context.engine().relation(name, context.work());

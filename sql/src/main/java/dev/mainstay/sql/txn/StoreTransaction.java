@@ -285,15 +285,22 @@ final class StoreTransaction implements Transaction {
             return true;
         }
         checkCancelled();
+        // As in PostgreSQL, a row that has changed already is not waited for.
+        checkUnchanged(key, strength);
         boolean isTaken = locks.take(request, wait);
-        // DDL compares catalog objects itself.
-        if (isTaken
-                && isolation != Isolation.READ_COMMITTED
-                && buffer.get(key) == null
-                && key[0] != Keyspace.CATALOG) {
-            Reliance.checkUnchanged(replica.record(key), seen().view().record(key), strength);
+        if (isTaken) {
+            checkUnchanged(key, strength);
         }
         return isTaken;
+    }
+
+    /// DDL compares catalog objects itself.
+    private void checkUnchanged(byte[] key, Strength strength) {
+        if (isolation != Isolation.READ_COMMITTED
+                && key[0] != Keyspace.CATALOG
+                && !hasWritten(key)) {
+            Reliance.checkUnchanged(replica.record(key), seen().view().record(key), strength);
+        }
     }
 
     @Override

@@ -228,7 +228,9 @@ class StoreTransactionTest {
         }
         assertThat(replica.record(bytes("a10"))).isNotNull();
 
-        var next = new MemoryReplica(replica).newDatabase();
+        var successor = new MemoryReplica(replica);
+        successor.setStandby(false);
+        var next = successor.newDatabase();
         while (next.tidy()) {
             assertThat(rows(begin(Isolation.READ_COMMITTED), false)).hasSizeLessThan(15);
         }
