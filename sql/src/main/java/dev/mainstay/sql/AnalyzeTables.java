@@ -20,12 +20,15 @@ import dev.mainstay.sql.plan.TableSample;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.sql.type.Identifiers;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /// ANALYZE, and VACUUM, which has nothing else to do here: old versions go by themselves.
@@ -44,17 +47,42 @@ final class AnalyzeTables {
         this.database = database;
         this.work = work;
         this.runner = runner;
-        this.upkeep = new Upkeep(work.env());
+        this.upkeep = new Upkeep(work.env(), work.transaction());
+    }
+
+    private static boolean isOn(VacuumStmt statement, String name) {
+        return statement.options().stream()
+                .anyMatch(option ->
+                        option.defname().equals(name)
+                                && !OFF.contains(String.valueOf(option.text())));
+    }
+
+    /// Removes the tables that SKIP_LOCKED passes by.
+    private void lock(List<Relation> tables, VacuumStmt statement) {
+        var locked =
+                Set.copyOf(
+                        upkeep.lock(
+                                tables,
+                                isOn(statement, "full")
+                                        ? TableLock.ACCESS_EXCLUSIVE
+                                        : TableLock.SHARE_UPDATE_EXCLUSIVE,
+                                isOn(statement, "skip_locked") ? Wait.NEVER : Wait.BLOCK));
+        for (var table : tables) {
+            if (!locked.contains(table) && !statement.rels().isEmpty()) {
+                var message =
+                        "skipping %s of \"%s\" --- lock not available"
+                                .formatted(
+                                        statement.isVacuumcmd() ? "vacuum" : "analyze",
+                                        table.name());
+                work.env().tell(Notice.warning(SqlState.LOCK_NOT_AVAILABLE, message));
+            }
+        }
+        tables.retainAll(locked);
     }
 
     /// @param find a relation by its name
     void run(VacuumStmt statement, Function<VacuumRelation, Relation> find) {
-        boolean isWanted = !statement.isVacuumcmd();
-        for (var option : statement.options()) {
-            isWanted |=
-                    option.defname().equals("analyze")
-                            && !OFF.contains(String.valueOf(option.text()));
-        }
+        boolean isWanted = !statement.isVacuumcmd() || isOn(statement, "analyze");
         var what = statement.isVacuumcmd() ? "vacuum" : "analyze";
         var tables = new ArrayList<Relation>();
         if (statement.rels().isEmpty()) {
@@ -82,6 +110,7 @@ final class AnalyzeTables {
                 warn(relation, what);
             }
         }
+        lock(tables, statement);
         var activity = work.env().service(TableActivity.class);
         if (statement.isVacuumcmd()) {
             tables.forEach(table -> activity.note(table.oid(), Event.VACUUM));

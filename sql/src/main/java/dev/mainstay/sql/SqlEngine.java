@@ -402,9 +402,11 @@ public final class SqlEngine implements Engine {
                     new AnalyzeTables(database, work, plan -> rows(plan, work))
                             .run(vacuum, table -> relation(table.relation(), work));
             case SessionStmt.ClusterStmt cluster when cluster.relation() != null ->
-                    new Upkeep(work.env()).cluster(cluster.relation(), cluster.indexname());
+                    new Upkeep(work.env(), work.transaction())
+                            .cluster(cluster.relation(), cluster.indexname());
             case SessionStmt.ClusterStmt _ -> {}
-            case SessionStmt.ReindexStmt reindex -> new Upkeep(work.env()).reindex(reindex);
+            case SessionStmt.ReindexStmt reindex ->
+                    new Upkeep(work.env(), work.transaction()).reindex(reindex);
             default -> DdlExecutor.run(statement, ddl(work));
         }
     }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
@@ -11,17 +12,25 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.function.catalog.Rights;
 import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// REINDEX and CLUSTER: the store looks after itself, so that nothing is left to do but to look
-/// whether the objects exist and belong to the user.
+/// whether the objects exist and belong to the user, and to take the locks that PostgreSQL takes.
 final class Upkeep {
 
     private final CatalogView catalog;
+    private final Transaction transaction;
     private final @Nullable Rights rights;
 
-    Upkeep(Env env) {
+    Upkeep(Env env, Transaction transaction) {
+        this.transaction = transaction;
         this.catalog = env.catalog();
         var role = catalog.role(env.service(Backend.class).currentRole());
         this.rights = role == null ? null : new Rights(catalog, role);
@@ -31,12 +40,39 @@ final class Upkeep {
         return rights != null && rights.isMemberOf(owner);
     }
 
+    /// Locks one table until the transaction ends. Several tables are only waited for in turn,
+    /// since PostgreSQL gives each a transaction of its own. Answers the tables that could be
+    /// locked.
+    List<Relation> lock(Collection<Relation> tables, int mode, Wait wait) {
+        var locked = new ArrayList<Relation>();
+        for (var table : tables.stream().sorted(Comparator.comparingInt(Relation::oid)).toList()) {
+            int mark = transaction.mark();
+            if (transaction.lockTable(table.oid(), table.key().bytes(), mode, wait)) {
+                locked.add(table);
+            }
+            if (tables.size() > 1) {
+                transaction.rollbackTo(mark);
+            }
+        }
+        return locked;
+    }
+
+    /// @param schema 0 for all
+    private List<Relation> indexed(int schema) {
+        return catalog.relations().stream()
+                .filter(table -> Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0)
+                .filter(table -> table.session() == 0 && !table.indexes().isEmpty())
+                .filter(table -> schema == 0 || table.namespace() == schema)
+                .toList();
+    }
+
     void reindex(SessionStmt.ReindexStmt statement) {
         var name = statement.name();
         var relation = statement.relation();
+        List<Relation> tables;
         if (relation != null) {
             boolean isIndex = statement.kind() == ReindexObjectType.INDEX;
-            check(relation, isIndex);
+            tables = List.of(check(relation, isIndex));
         } else if (statement.kind() == ReindexObjectType.SCHEMA && name != null) {
             var schema = catalog.namespace(name);
             if (schema == null) {
@@ -44,6 +80,7 @@ final class Upkeep {
                         SqlState.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
             }
             checkOwner(schema.owner(), "schema " + name);
+            tables = indexed(schema.oid());
         } else {
             if (name != null && !name.equals(BuiltIn.DATABASE_NAME)) {
                 throw new SqlException(
@@ -51,11 +88,17 @@ final class Upkeep {
                         "can only reindex the currently open database");
             }
             checkOwner(BuiltIn.SUPERUSER, "database " + BuiltIn.DATABASE_NAME);
+            tables = statement.kind() == ReindexObjectType.SYSTEM ? List.of() : indexed(0);
         }
+        boolean isConcurrent =
+                statement.params().stream()
+                        .anyMatch(option -> option.defname().equals("concurrently"));
+        lock(tables, isConcurrent ? TableLock.SHARE_UPDATE_EXCLUSIVE : TableLock.SHARE, Wait.BLOCK);
     }
 
     void cluster(RangeVar table, @Nullable String index) {
         var found = check(table, false);
+        lock(List.of(found), TableLock.ACCESS_EXCLUSIVE, Wait.BLOCK);
         if (index != null && found.indexes().stream().noneMatch(i -> i.name().equals(index))) {
             throw new SqlException(
                     SqlState.UNDEFINED_OBJECT,

@@ -486,6 +486,7 @@ class StandbyTest {
                 var there = Clients.connect(node)) {
             answer("SELECT pg_advisory_lock(1)");
             assertThat(Clients.answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("f");
+            replica.setSilent();
             second.setStandby(false);
             replica.setStandby(true);
             assertThat(Clients.answer(there, "SELECT pg_try_advisory_lock(1)")).isEqualTo("t");

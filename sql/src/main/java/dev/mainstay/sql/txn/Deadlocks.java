@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Deadlocks {
     /// A cycle exists.
     ///
-    /// @param soft one of its soft edges; null if all are hard
+    /// @param soft its last soft edge; null if all are hard
     record Cycle(@Nullable SoftEdge soft) {}
 
     record SoftEdge(Waiter later, Waiter earlier) {}
@@ -52,7 +52,7 @@ final class Deadlocks {
             }
             if (followsSoft && !step.waiter.request.isRow()) {
                 for (var earlier : step.waiter.waitersInTheWay()) {
-                    var soft = step.soft == null ? new SoftEdge(step.waiter, earlier) : step.soft;
+                    var soft = new SoftEdge(step.waiter, earlier);
                     if (isBack(earlier, soft)) {
                         return new Cycle(soft);
                     }

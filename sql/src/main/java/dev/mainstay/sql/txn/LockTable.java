@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Any thread. All fields, and those of owners and queues, are guarded by `monitor`.
 final class LockTable {
     /// The term of owners whose locks are among the sessions of this node, whoever leads.
-    static final long EVERY_TERM = Long.MAX_VALUE;
+    static final long EVERY_TERM = 0;
 
     /// So many requests are moved forward in their queues before a cycle counts as a deadlock.
     private static final int REORDERINGS_MAX = 64;
@@ -248,7 +248,7 @@ final class LockTable {
                 stale.addAll(queue.holders.keySet());
                 queue.waiters.forEach(waiter -> stale.add(waiter.owner));
             }
-            stale.removeIf(owner -> owner.term >= term);
+            stale.removeIf(owner -> owner.term >= term || owner.term == EVERY_TERM);
             stale.forEach(this::release);
             history = new HashMap<>();
         });

@@ -225,6 +225,15 @@ final class OwnLocks {
         }
     }
 
+    /// Runs `taking`, and gives back the modes of the key that it has added.
+    void passThrough(Key key, Runnable taking) {
+        int before = modes(key);
+        taking.run();
+        if (modes(key) != before) {
+            reduce(Map.of(key, before));
+        }
+    }
+
     /// Whether locks were forfeited.
     boolean hasLost() {
         return loss != Loss.NONE;

@@ -318,12 +318,7 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public void awaitLock(byte[] key, Strength strength) {
-        var stored = Key.wrap(key);
-        int before = locks.modes(stored);
-        lock(key, strength, Wait.BLOCK);
-        if (locks.modes(stored) != before) {
-            locks.reduce(Map.of(stored, before));
-        }
+        locks.passThrough(Key.wrap(key), () -> lock(key, strength, Wait.BLOCK));
     }
 
     @Override

@@ -83,7 +83,9 @@ public final class TablesInUse {
     /// A scan begins. A SERIALIZABLE commit then relies on the table's descriptor too, since DDL
     /// may give the rows other keys than those that it has read.
     public void beginScan(int relation, byte[] descriptor) {
-        var _ = lockForReading(relation, descriptor);
+        if (locks.modes(LockRequest.ofTable(relation, 0).key()) == 0) {
+            var _ = lockForReading(relation, descriptor);
+        }
         if (transaction.isolation() == Isolation.SERIALIZABLE) {
             // This read makes the commit rely on the key.
             var _ = transaction.get(descriptor);
