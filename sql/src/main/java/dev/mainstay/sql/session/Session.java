@@ -216,7 +216,15 @@ public final class Session implements AutoCloseable {
         } finally {
             context.supervision.end();
         }
-        checkLocks();
+        if (context.locks.mustEndSession()) {
+            terminate();
+            return new SqlException(
+                            SqlState.ADMIN_SHUTDOWN,
+                            "terminating connection because it has lost an advisory lock")
+                    .withDetail(
+                            "The leader was out of reach, and another session may have had the"
+                                    + " lock.");
+        }
         return explained;
     }
 
