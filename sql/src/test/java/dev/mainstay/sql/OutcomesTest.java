@@ -1,8 +1,10 @@
 package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -74,11 +76,17 @@ class OutcomesTest {
                         + " end'",
                 "truncate payment; insert into payment select generate_series(1, 200000)"
             })
-    void anInnerCommitWithoutAnAnswer_isNoUnknownOutcomeOfTheClient(String statement) {
+    void anInnerCommitWithoutAnAnswer_namesTheClientsTransaction_whichIsAborted(String statement) {
         ask("begin");
+        var number = ask("select pg_current_xact_id()");
         replica.loseNextAnswer();
 
-        assertThat(client.ask(session, statement)).contains("! 57P03 ");
+        var error = catchThrowableOfType(SqlException.class, () -> session.query(statement));
+        var shown = session.fail(error);
+        assertThat(shown.code()).isEqualTo("08007");
+        assertThat(shown.fields().detail()).startsWith("Transaction " + number + " ");
+        ask("rollback");
+        assertThat(ask("select pg_xact_status('" + number + "')")).isEqualTo("aborted");
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.routine.Calls;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.txn.InnerCommits;
 import dev.mainstay.sql.txn.Present;
 import dev.mainstay.sql.txn.Proof;
 import dev.mainstay.sql.txn.SessionLocks;
@@ -148,7 +149,7 @@ final class Context {
                 return e;
             }
         }
-        return error;
+        return transaction == null ? error : InnerCommits.explain(error, transaction);
     }
 
     /// See [dev.mainstay.sql.txn.TablesInUse#renewView].

@@ -6,10 +6,13 @@ import java.util.function.Supplier;
 
 /// Commits that the engine makes in the course of a client's statement.
 ///
-/// Error 08007 tells a client that its own transaction may have been committed, and names the id to
-/// ask for. When the outcome of an inner commit is unknown, the client's transaction has certainly
-/// not been committed, so the client gets 57P03 and may simply try again.
-final class InnerCommits {
+/// Error 08007 names the id that the client shall ask for, which must be that of its own
+/// transaction. So an inner commit with an unknown outcome fails without an id, as 57P03, which
+/// nothing in the engine takes for its own commit. The session then adds the id: [#explain].
+public final class InnerCommits {
+    private static final String UNKNOWN =
+            "A change that no rollback undoes, as of a sequence or a replication slot, may take"
+                    + " effect.";
 
     private InnerCommits() {}
 
@@ -23,9 +26,20 @@ final class InnerCommits {
             throw new SqlException(
                             SqlState.CANNOT_CONNECT_NOW,
                             "the database system has no leader that can be reached")
-                    .withDetail(
-                            "The transaction was not committed. A change that no rollback undoes,"
-                                    + " as of a sequence or a replication slot, may take effect.");
+                    .withDetail(UNKNOWN);
         }
+    }
+
+    /// The error as the client of `transaction` shall see it.
+    public static SqlException explain(SqlException error, Transaction transaction) {
+        if (error.state() != SqlState.CANNOT_CONNECT_NOW
+                || !UNKNOWN.equals(error.fields().detail())) {
+            return error;
+        }
+        return new SqlException(
+                        SqlState.TRANSACTION_RESOLUTION_UNKNOWN,
+                        "the outcome of a change outside the transaction is not known")
+                .withDetail(
+                        "Transaction %d is not committed. %s".formatted(transaction.id(), UNKNOWN));
     }
 }
