@@ -32,6 +32,7 @@ final class ScheduleComparison {
     private final List<ScheduleStep> remaining;
     private final Map<Character, ScheduleStep> latestSteps = new HashMap<>();
     private final SerialHistory history = new SerialHistory();
+    private final OutdatedCatalogs catalogs = new OutdatedCatalogs();
     private final StringBuilder transcript = new StringBuilder();
 
     /// The sessions that wait on PostgreSQL.
@@ -85,6 +86,7 @@ final class ScheduleComparison {
             remaining.remove(step);
             latestSteps.put(step.session(), step);
             history.started(step);
+            catalogs.started(step);
             hasSentObjectDdl |= OBJECT_DDL.matcher(step.text()).lookingAt();
             transcript.append(step).append('\n');
         });
@@ -112,6 +114,11 @@ final class ScheduleComparison {
             }
         });
         history.noteCommits(actual);
+        catalogs.noteCommits(actual);
+        if (actual.keySet().stream().anyMatch(catalogs::isOutdated)) {
+            // The older catalog may change what a statement writes or locks, which shows later.
+            earlierChoice = Optional.of(Accepted.CATALOG_OF_SNAPSHOT);
+        }
         var verdict = differing.isEmpty() ? Accepted.EQUAL : judge(differing, expected, actual);
         actual.forEach(history::answered);
         return verdict;

@@ -18,6 +18,9 @@ sealed interface ScheduleVerdict {
         /// DDL waited for other DDL over a schema, type or function, which PostgreSQL does not
         /// lock.
         STRICTER_OBJECT_LOCK,
+        /// A transaction with one snapshot went on after another session had committed DDL.
+        CATALOG_OF_SNAPSHOT,
+
         /// Mainstay refused a unique key that was freed after the transaction's snapshot.
         STRICTER_REUSE_OF_KEY,
         /// Mainstay failed a SERIALIZABLE transaction with 40001 where PostgreSQL did not.

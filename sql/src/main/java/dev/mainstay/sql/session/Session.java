@@ -182,6 +182,10 @@ public final class Session implements AutoCloseable {
 
     /// @param max how many rows, 0 for all
     public void execute(String name, long max) {
+        if (context.portals.find(name) == null) {
+            // The error that failed the block has closed its portals.
+            checkNotFailed(context, null);
+        }
         var portal = context.portals.get(name, "portal");
         if (portal.compiled.isEmpty()) {
             client.completeEmpty();
@@ -301,7 +305,7 @@ public final class Session implements AutoCloseable {
         return activity.now();
     }
 
-    static void checkNotFailed(Context context, Statement statement) {
+    static void checkNotFailed(Context context, @Nullable Statement statement) {
         if (context.block.state() == TransactionBlock.State.FAILED && !isExit(statement)) {
             throw new SqlException(
                     SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -310,7 +314,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    private static boolean isExit(Statement statement) {
+    private static boolean isExit(@Nullable Statement statement) {
         return statement instanceof TransactionStmt transaction
                 && switch (transaction.kind()) {
                     case COMMIT, ROLLBACK, ROLLBACK_TO, PREPARE -> true;
