@@ -41,7 +41,11 @@ final class Commit {
     /// Ends the transaction, whatever comes of it.
     ///
     /// @param log proposes the effects and waits for the verdict
-    void run(Function<Effects, Answer> log) {
+    void run(
+            Function<Effects, Answer>
+                    log) { // A statement that was cancelled within a savepoint must not fail the
+        // commit.
+        transaction.locks.beginStatement();
         try {
             var effects = transaction.effects();
             if (effects != null || attempt != null) {

@@ -181,6 +181,7 @@ public final class SessionLocks {
 
     /// Throws 40001 if advisory locks were forfeited. Waits for a leader if they are in doubt.
     public void checkKept() {
+        inCluster.beginStatement();
         inCluster.checkAtEnd();
     }
 
