@@ -1,6 +1,10 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.Membership;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Counter;
@@ -15,6 +19,9 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 final class RatisGauges {
 
     private static final double NANOS_PER_SECOND = 1e9;
+
+    /// The member's number in the name of a figure that Ratis keeps per member.
+    private static final Pattern OF_MEMBER = Pattern.compile("[._]([0-9a-f]{16})_");
 
     private RatisGauges() {}
 
@@ -33,6 +40,21 @@ final class RatisGauges {
                                 add(prefix + own(metric, name.getPrefix()), value, into));
             }
         }
+    }
+
+    /// Drops the numbers of removed members, which Ratis keeps until the process ends.
+    static void retainMembers(Membership membership, Map<String, Double> gauges) {
+        gauges.keySet().removeIf(name -> isOfRemovedMember(name, membership));
+    }
+
+    private static boolean isOfRemovedMember(String name, Membership membership) {
+        var found = OF_MEMBER.matcher(name);
+        if (!found.find()) {
+            return false;
+        }
+        long number = HexFormat.fromHexDigitsToLong(found.group(1));
+        return Stream.concat(membership.members().stream(), membership.previous().stream())
+                .noneMatch(member -> member.id().number() == number);
     }
 
     /// Ratis puts the component and the member's name before each metric.

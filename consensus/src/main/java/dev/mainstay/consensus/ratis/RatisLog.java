@@ -363,6 +363,7 @@ public final class RatisLog implements ReplicatedLog {
         gauges.put("apply.stalled.seconds", (double) health.applyStalledSeconds());
         gauges.put("disk.full", health.isDiskFull() ? 1.0 : 0.0);
         RatisGauges.collect(self.toString(), gauges);
+        RatisGauges.retainMembers(membership(), gauges);
         return gauges;
     }
 

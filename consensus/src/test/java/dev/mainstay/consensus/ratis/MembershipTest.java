@@ -421,8 +421,12 @@ class MembershipTest {
             leader.commit("x");
             Await.until("x there", () -> gone.machine().has("x"));
 
+            var number = gone.id().toString().substring(gone.id().name().length() + 1);
+            assertThat(leader.log().gauges().keySet()).anyMatch(name -> name.contains(number));
+
             leader.log().changeMembers(null, gone.id(), PATIENCE);
 
+            assertThat(leader.log().gauges().keySet()).noneMatch(name -> name.contains(number));
             assertThat(voters(leader)).doesNotContain(gone.id()).hasSize(2);
             Await.until("told", () -> gone.heard().isRemoved());
             assertThat(gone.heard().failure()).isEmpty();

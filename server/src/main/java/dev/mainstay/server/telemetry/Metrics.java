@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.grpc.ServerInterceptor;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.grpc.MetricCollectingServerInterceptor;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -19,9 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
@@ -44,7 +45,8 @@ public final class Metrics implements Gauges {
     private final PrometheusMeterRegistry registry =
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Source> sources = new CopyOnWriteArrayList<>();
-    private final Map<String, Number> figures = new ConcurrentHashMap<>();
+    private final Map<String, Number> figures = new HashMap<>();
+    private final Map<String, List<Meter>> meters = new HashMap<>();
 
     private record Source(
             String prefix, Supplier<? extends Map<String, ? extends Number>> figures) {}
@@ -119,45 +121,56 @@ public final class Metrics implements Gauges {
         sources.add(new Source(prefix, figures));
     }
 
-    public String scrape() {
+    /// A figure that its source no longer has is not shown: the last value of a member that was
+    /// removed would keep an alert firing, and hide the figure of a successor with the same name.
+    public synchronized String scrape() {
+        var current = new HashMap<String, Number>();
         for (var source : sources) {
             source.figures()
                     .get()
-                    .forEach((name, value) -> show(source.prefix() + "." + name, value));
+                    .forEach((name, value) -> current.put(source.prefix() + "." + name, value));
         }
+        if (!current.keySet().containsAll(figures.keySet())) {
+            meters.values().forEach(shown -> shown.forEach(registry::remove));
+            meters.clear();
+            figures.clear();
+        }
+        figures.putAll(current);
+        current.keySet().forEach(figure -> meters.computeIfAbsent(figure, this::register));
         return registry.scrape();
     }
 
-    private void show(String figure, Number value) {
-        if (figures.put(figure, value) != null) {
-            return;
-        }
+    private List<Meter> register(String figure) {
         var export = Exports.of(figure);
         var name = export == null ? null : export.name();
         if (export == null || name == null) {
-            gauge(figure, export == null ? "" : export.help());
-            return;
+            return List.of(gauge(figure, export == null ? "" : export.help()));
         }
         var shown = PREFIX + name;
-        gauge(figure, "Goes with the next release: see " + shown.replace('.', '_'));
+        var old = gauge(figure, "Goes with the next release: see " + shown.replace('.', '_'));
         var tags = new ArrayList<Tag>();
         export.labels().forEach((key, label) -> tags.add(Tag.of(key, label)));
-        switch (export.kind()) {
-            case COUNTER ->
-                    FunctionCounter.builder(shown, figures, all -> number(all, figure))
-                            .description(export.help())
-                            .tags(tags)
-                            .register(registry);
-            case GAUGE ->
-                    Gauge.builder(shown, figures, all -> export.scale() * number(all, figure))
-                            .description(export.help())
-                            .tags(tags)
-                            .register(registry);
-        }
+        Meter meter =
+                switch (export.kind()) {
+                    case COUNTER ->
+                            FunctionCounter.builder(shown, figures, all -> number(all, figure))
+                                    .description(export.help())
+                                    .tags(tags)
+                                    .register(registry);
+                    case GAUGE ->
+                            Gauge.builder(
+                                            shown,
+                                            figures,
+                                            all -> export.scale() * number(all, figure))
+                                    .description(export.help())
+                                    .tags(tags)
+                                    .register(registry);
+                };
+        return List.of(old, meter);
     }
 
-    private void gauge(String figure, String help) {
-        Gauge.builder(PREFIX + figure, figures, all -> number(all, figure))
+    private Gauge gauge(String figure, String help) {
+        return Gauge.builder(PREFIX + figure, figures, all -> number(all, figure))
                 .description(help)
                 .register(registry);
     }

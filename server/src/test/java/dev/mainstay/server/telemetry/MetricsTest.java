@@ -52,6 +52,24 @@ class MetricsTest {
                 .contains("# HELP mainstay_log_elections_won Goes with the next release: see");
     }
 
+    @Test
+    void aRemovedMember_isNoLongerShown_andItsSuccessorIs() {
+        var lost = "ratis.server.n1.20618e8d5617e616_lastHeartbeatElapsedTime";
+        var figures = new ConcurrentHashMap<>(Map.of(lost, 90e9, "elections.won", 3.0));
+        metrics.add("log", () -> figures);
+        assertThat(metrics.scrape()).contains("member_silent_seconds{member=\"n1\"} 90.0");
+
+        figures.remove(lost);
+
+        assertThat(metrics.scrape())
+                .doesNotContain("member=\"n1\"", "20618e8d5617e616")
+                .contains("mainstay_elections_won_total 3.0");
+
+        figures.put("ratis.server.n1.00000000000000aa_lastHeartbeatElapsedTime", 1e9);
+
+        assertThat(metrics.scrape()).contains("member_silent_seconds{member=\"n1\"} 1.0");
+    }
+
     /// Under the name that `etcdctl check datascale` looks for.
     @Test
     void theMemoryOfTheProcess_isThere() {
