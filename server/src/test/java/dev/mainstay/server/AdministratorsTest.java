@@ -233,6 +233,18 @@ class AdministratorsTest {
     }
 
     @Test
+    void changesOfMembersBySql_areAuditedWithTheCallersName() throws Exception {
+        place.sql("SELECT ha.add_member('127.0.0.1:2')");
+        place.sql("SELECT ha.remove_member('127.0.0.1:2')");
+
+        assertThat(JOURNAL)
+                .contains(
+                        "change: ha.add_member \"127.0.0.1:2\" user=\"postgres\" from=127.0.0.1",
+                        "change: ha.remove_member \"127.0.0.1:2\" user=\"postgres\""
+                                + " from=127.0.0.1");
+    }
+
+    @Test
     void anAccountThatIsOnlyCalledRoot_isNoAdministrator() throws Exception {
         place.sql("CREATE ROLE root LOGIN PASSWORD 'mine'");
 

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.session.AuditLog;
 import dev.mainstay.sql.routine.Calls;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.setting.Settings;
@@ -94,7 +95,8 @@ final class Context {
         this.inbox = new Inbox(client);
         Present present = this::transaction;
         env.offer(List.of(state, node, locks, listening, new SessionViews(this), present));
-        env.offer(List.of(new SessionSignals(this), new AlterNode(this)));
+        AuditLog audit = (function, detail) -> client.note(new AuditedChange(function, detail));
+        env.offer(List.of(new SessionSignals(this), new AlterNode(this), audit));
         env.offer(node.engine().services(env));
         this.supervision = new Supervision(this);
     }

@@ -43,6 +43,11 @@ public final class MemberFunctions {
         }
     }
 
+    /// Called before the change, because a change that times out may still take effect.
+    private static void audit(Call call, String function, String detail) {
+        call.env().service(AuditLog.class).record(function, detail);
+    }
+
     private static Node member(Call call, String name) {
         return cluster(call).nodes().stream()
                 .filter(node -> node.name().equals(name))
@@ -67,7 +72,9 @@ public final class MemberFunctions {
                             "invalid role of a member: \"" + role + "\"")
                     .withHint("It is \"voter\" or \"replica\".");
         }
-        return start(cluster(call).announce(String.valueOf(arguments[0]), role.equals("replica")));
+        var address = String.valueOf(arguments[0]);
+        audit(call, "ha.add_member", address);
+        return start(cluster(call).announce(address, role.equals("replica")));
     }
 
     private static String start(String join) {
@@ -82,6 +89,7 @@ public final class MemberFunctions {
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                     "member \"" + node.name() + "\" is a voter already");
         }
+        audit(call, "ha.promote_member", node.name());
         cluster(call).promote(node.name());
         return "";
     }
@@ -90,7 +98,9 @@ public final class MemberFunctions {
         checkMayChange(call, "remove_member");
         var given = String.valueOf(name);
         var cluster = cluster(call);
-        cluster.remove(cluster.announced().contains(given) ? given : member(call, given).name());
+        var member = cluster.announced().contains(given) ? given : member(call, given).name();
+        audit(call, "ha.remove_member", member);
+        cluster.remove(member);
         return "";
     }
 
@@ -100,6 +110,7 @@ public final class MemberFunctions {
             throw new SqlException(
                     SqlState.NULL_VALUE_NOT_ALLOWED, "the name of a member must not be null");
         }
+        audit(call, "ha.replace_member", address == null ? name.toString() : name + " " + address);
         return start(cluster(call).replace(name.toString(), (String) address));
     }
 

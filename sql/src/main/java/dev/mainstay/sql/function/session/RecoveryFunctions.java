@@ -156,6 +156,7 @@ public final class RecoveryFunctions {
     private static @Nullable String switchOver(
             Call call, @Nullable String target, boolean waits, Duration patience) {
         var cluster = cluster(call);
+        call.env().service(AuditLog.class).record("ha.switchover", target == null ? "" : target);
         if (!waits) {
             cluster.beginSwitchOver(target, patience);
             return target == null ? "" : target;
