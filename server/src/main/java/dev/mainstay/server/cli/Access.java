@@ -93,19 +93,20 @@ final class Access {
     }
 
     /// Says with each call who asks.
-    ClientInterceptor identity(Channel channel) throws Failure {
+    ClientInterceptor identity(Channel channel, String endpoint) throws Failure {
         var headers = new Metadata();
         if (directory != null) {
             OperatorKey.read(directory).ifPresent(key -> headers.put(OPERATOR, key));
         }
         if (user != null) {
-            token(channel, user).ifPresent(token -> headers.put(TOKEN, token));
+            token(channel, endpoint, user).ifPresent(token -> headers.put(TOKEN, token));
         }
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
     /// Empty if the cluster does not ask this user for a password; etcdctl goes on then too.
-    private static Optional<String> token(Channel channel, String user) throws Failure {
+    private static Optional<String> token(Channel channel, String endpoint, String user)
+            throws Failure {
         int colon = user.indexOf(':');
         var name = colon < 0 ? user : user.substring(0, colon);
         var password = colon < 0 ? asked(name) : user.substring(colon + 1);
@@ -123,7 +124,7 @@ final class Access {
             if (String.valueOf(e.getMessage()).endsWith("authentication is not enabled")) {
                 return Optional.empty();
             }
-            throw new Failure(NoAnswer.of(name, e));
+            throw new Failure(NoAnswer.of(endpoint, e));
         }
     }
 

@@ -25,7 +25,7 @@ final class NoAnswer {
             if (said != null && said.matches("(?s)(io|http2) exception.*|Network closed.*")) {
                 return endpoint
                         + " is no gRPC port: a node's is the second of its four, after that for"
-                        + " SQL";
+                        + " SQL. Or it wants TLS: --cacert, --cert and --key";
             }
         }
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {

@@ -71,7 +71,13 @@ final class RemoteAdmin implements AutoCloseable {
         this.endpoint = Addresses.endpoint(endpoint);
         var credentials = access.credentials(endpoint.startsWith("https://"));
         this.connection = Grpc.newChannelBuilder(this.endpoint, credentials).build();
-        this.channel = ClientInterceptors.intercept(connection, access.identity(connection));
+        try {
+            var identity = access.identity(connection, this.endpoint);
+            this.channel = ClientInterceptors.intercept(connection, identity);
+        } catch (Failure e) {
+            connection.shutdownNow();
+            throw e;
+        }
     }
 
     MembersResponse members() throws Failure {

@@ -104,7 +104,7 @@ final class RestoreCommand implements Callable<Integer> {
                     file, config.directory(), new Bootstrap(group, self.id(), List.of(self)));
             if (OwnCertificates.found(config, isEncrypted)) {
                 Cli.print(
-                        "A backup holds no keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"
+                        "A backup holds no private keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"
                                 .formatted(
                                         Authority.open(config.directory()).files().memberCa(),
                                         configFile));

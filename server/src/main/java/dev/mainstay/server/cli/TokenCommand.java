@@ -57,7 +57,7 @@ final class TokenCommand implements Callable<Integer> {
         var directory = ConfigLoader.load(file).directory();
         if (!Authority.isIn(directory)) {
             throw new Failure(
-                    "%s has no authority of its own: its certificates come from elsewhere, or it has none"
+                    "%s has no authority of its own: its node is still starting for the first time (try again), has certificates from elsewhere, or has none"
                             .formatted(directory));
         }
         var authority = Authority.open(directory);

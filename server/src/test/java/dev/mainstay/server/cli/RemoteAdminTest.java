@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 class RemoteAdminTest {
 
@@ -29,6 +30,23 @@ class RemoteAdminTest {
                 answer.onNext(MembersResponse.newBuilder().setClusterId(7).build());
                 answer.onCompleted();
             }
+        }
+    }
+
+    @Test
+    void aSignOnThatFails_namesTheNode() throws Exception {
+        var server =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .build()
+                        .start();
+        var endpoint = "127.0.0.1:" + server.getPort();
+        var access = CommandLine.populateCommand(new Access(), "--user", "app:secret");
+        try {
+            assertThatThrownBy(() -> new RemoteAdmin(endpoint, access).close())
+                    .hasMessageStartingWith(endpoint);
+        } finally {
+            server.shutdownNow().awaitTermination();
         }
     }
 
