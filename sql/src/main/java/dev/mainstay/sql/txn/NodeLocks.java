@@ -275,7 +275,11 @@ public final class NodeLocks {
 
         private boolean acquire(LockRequest request, boolean isWaiting, long timeoutNanos) {
             isWriting |= !request.isForReading();
-            return table.acquire(owner, request, isWaiting, timeoutNanos);
+            boolean isGranted = table.acquire(owner, request, isWaiting, timeoutNanos);
+            // When the term is over, a holder leaves this table and keeps its lock at the next
+            // leader. The waiter that it wakes here has not got the lock.
+            checkNotLost();
+            return isGranted;
         }
 
         /// Whether the request would have to wait for a change of leader to be over.

@@ -97,6 +97,25 @@ class NodeLocksTest {
     }
 
     @Test
+    void aFormerLeader_grantsNothingToAWaiter() throws Exception {
+        var request = new LockRequest(Key.copyOf(ROW), Strength.UPDATE.mode());
+        var holder = leader.locks().openForeign(0, 1);
+        var waiter = leader.locks().openForeign(0, 2);
+        assertThat(holder.take(request, true, 0)).isTrue();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var waiting = threads.submit(() -> waiter.take(request, true, 0));
+            while (waiter.awaited() == null && !waiting.isDone()) {
+                Thread.sleep(1);
+            }
+            changeLeader();
+            // A holder does this once it has reclaimed the lock from the next leader.
+            holder.release();
+
+            assertThatThrownBy(waiting::get).hasCauseInstanceOf(Holder.LostException.class);
+        }
+    }
+
+    @Test
     void aWriterGoesOn_whenAnotherNodeLeads() {
         var writer = writer(leader);
         changeLeader();
