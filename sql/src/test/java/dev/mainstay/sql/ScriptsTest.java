@@ -22,6 +22,7 @@ class ScriptsTest {
                 "catalogs",
                 "completion",
                 "cursors",
+                "domains",
                 "functions",
                 "generated",
                 "instead",

@@ -197,7 +197,9 @@ public final class StoredForm {
                 .number(type.collation())
                 .flag(type.isNotNull())
                 .optional(type.defaultText())
-                .list(type.checks(), StoredForm::check);
+                .list(type.checks(), StoredForm::check)
+                .since(Feature.DOMAIN_REFERENCES)
+                .list(type.references(), RelationForm::reference);
     }
 
     private static UserType type(FieldSource from) {
@@ -215,7 +217,8 @@ public final class StoredForm {
                 from.number(),
                 from.flag(),
                 from.optional(),
-                from.list(StoredForm::check));
+                from.list(StoredForm::check),
+                from.list(RelationForm::reference));
     }
 
     private static void label(FieldSink to, EnumValue label) {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param labels of an enum, in their order
 /// @param base of a domain, with `baseTypmod` and the rest; 0 for an enum
 /// @param defaultText SQL
+/// @param references what the default (dependent 0) and the checks of a domain name; empty if an
+///   older build has stored the domain
 public record UserType(
         int oid,
         int namespace,
@@ -25,11 +27,31 @@ public record UserType(
         int collation,
         boolean isNotNull,
         @Nullable String defaultText,
-        List<Check> checks)
+        List<Check> checks,
+        List<Relation.Reference> references)
         implements CatalogObject {
 
     /// A domain's constraint: `expression` is SQL, in which VALUE is the value.
     public record Check(int oid, String name, String expression, boolean isValidated) {}
+
+    public UserType withReferences(List<Relation.Reference> named) {
+        return new UserType(
+                oid,
+                namespace,
+                name,
+                kind,
+                owner,
+                array,
+                labels,
+                base,
+                baseTypmod,
+                dimensions,
+                collation,
+                isNotNull,
+                defaultText,
+                checks,
+                List.copyOf(named));
+    }
 
     @Override
     public Key key() {

@@ -104,6 +104,10 @@ final class Ddl {
         }
     }
 
+    boolean allows(Feature feature) {
+        return context.database().allows(feature);
+    }
+
     Backend backend() {
         return context.env().service(Backend.class);
     }
@@ -247,7 +251,7 @@ final class Ddl {
 
     /// The version of the keys of a new index: the newest that every member can read.
     int keyVersion() {
-        return context.database().allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
+        return allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
     }
 
     private static void checkDatabase(RangeVar name) {

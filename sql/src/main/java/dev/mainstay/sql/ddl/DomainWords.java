@@ -2,6 +2,8 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.UserType.Check;
 import dev.mainstay.sql.deparse.Deparser;
@@ -33,6 +35,19 @@ final class DomainWords {
         return oid;
     }
 
+    /// The objects that the texts name. The dependent is the oid of a check, or 0 for the default.
+    List<Reference> references(UserType domain, CatalogView catalog) {
+        var found = new ArrayList<Reference>();
+        if (value != null) {
+            found.addAll(new StoredTexts.Stored("", value, catalog).references(0, 0));
+        }
+        for (int i = 0; i < checks.size(); i++) {
+            var check = new StoredTexts.Stored("", checks.get(i), catalog);
+            found.addAll(check.references(domain.checks().get(i).oid(), 0));
+        }
+        return found;
+    }
+
     UserType write(UserType domain, Deparser deparser) {
         var written = new ArrayList<Check>();
         for (int i = 0; i < checks.size(); i++) {
@@ -54,6 +69,7 @@ final class DomainWords {
                 domain.collation(),
                 domain.isNotNull(),
                 value == null ? null : deparser.expression(value, null),
-                written);
+                written,
+                domain.references());
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.ExpressionPlace;
 import dev.mainstay.sql.analyze.TypeResolver;
@@ -16,6 +17,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.txn.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +56,7 @@ final class Domains {
             said(said, constraint, name, namespace, base);
         }
         int array = ddl.newOid();
-        ddl.put(
+        store(
                 new UserType(
                         ddl.newOid(),
                         namespace,
@@ -69,7 +71,18 @@ final class Domains {
                         collation,
                         said.isNotNull,
                         said.defaultText,
-                        said.checks));
+                        said.checks,
+                        List.of()));
+    }
+
+    /// Stores a domain that has a new default or check, with the objects that its texts name.
+    private void store(UserType domain) {
+        if (!ddl.allows(Feature.DOMAIN_REFERENCES)) {
+            ddl.put(domain);
+            return;
+        }
+        var words = new DomainWords(domain, new Analyzer(ddl.analyzer()));
+        ddl.put(domain.withReferences(words.references(domain, ddl.view())));
     }
 
     /// What the constraints say.
@@ -190,7 +203,15 @@ final class Domains {
                 type.collation(),
                 isNotNull,
                 defaultText,
-                List.copyOf(checks));
+                List.copyOf(checks),
+                type.references().stream()
+                        .filter(reference ->
+                                reference.dependent() == 0
+                                        ? defaultText != null
+                                        : checks.stream()
+                                                .anyMatch(check ->
+                                                        check.oid() == reference.dependent()))
+                        .toList());
     }
 
     void alter(AlterDomainStmt statement) {
@@ -206,7 +227,12 @@ final class Domains {
             case 'T' -> {
                 var written = statement.def();
                 var text = written == null ? null : defaultOf(written, domain);
-                ddl.put(changed(domain, domain.isNotNull(), text, checks));
+                var changed = changed(domain, domain.isNotNull(), text, checks);
+                if (text == null) {
+                    ddl.put(changed);
+                } else {
+                    store(changed);
+                }
             }
             case 'N' -> ddl.put(changed(domain, false, domain.defaultText(), checks));
             case 'O' -> {
@@ -236,7 +262,7 @@ final class Domains {
             checkUnused(domain, "ADD CONSTRAINT");
         }
         checks.add(check);
-        ddl.put(withChecks(domain, checks));
+        store(withChecks(domain, checks));
     }
 
     private void remove(AlterDomainStmt statement, UserType domain, List<Check> checks) {

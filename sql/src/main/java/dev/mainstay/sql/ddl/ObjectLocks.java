@@ -91,10 +91,10 @@ final class ObjectLocks {
             lockExclusively(before);
         }
         var catalog = editor.original();
-        var needed = ObjectReferences.of(object, catalog);
-        if (before != null) {
-            needed.keySet().removeAll(ObjectReferences.of(before, catalog).keySet());
-        }
+        var needed =
+                before == null
+                        ? ObjectReferences.of(object, catalog)
+                        : ObjectReferences.added(before, object, catalog);
         needed.values().forEach(this::lockShared);
     }
 

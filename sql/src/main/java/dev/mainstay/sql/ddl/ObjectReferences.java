@@ -20,6 +20,7 @@ import dev.mainstay.sql.catalog.system.Dependencies;
 import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.statemachine.mvcc.Key;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,14 +50,61 @@ final class ObjectReferences {
         return find(object, catalog).missing;
     }
 
-    private static ObjectReferences find(CatalogObject object, Snapshot catalog) {
-        var references = new ObjectReferences(catalog);
-        for (var edge : Dependencies.of(object, catalog)) {
-            // The other kinds of edges lead to the object itself.
-            if (edge.type() == 'n' || edge.on().catalog() == BuiltIn.CLASS_RELATION) {
-                references.add(edge.on().catalog(), edge.on().object());
+    /// What a change of an object relies on. An object that `before` needs already counts again if
+    /// another part or another text names it: a concurrent DROP or RENAME does not see that use.
+    static Map<Key, CatalogObject> added(
+            CatalogObject before, CatalogObject after, Snapshot catalog) {
+        var added = of(after, catalog);
+        added.keySet().removeAll(of(before, catalog).keySet());
+        var again = new ObjectReferences(catalog);
+        var known = Set.copyOf(Dependencies.of(before, catalog));
+        // A text names the labels of an enum too, which have no edges of their own.
+        boolean hasNewText = !texts(before).containsAll(texts(after));
+        for (var edge : Dependencies.of(after, catalog)) {
+            if (!known.contains(edge)
+                    || (hasNewText && edge.on().catalog() == BuiltIn.CLASS_TYPE)) {
+                again.add(edge);
             }
         }
+        added.putAll(again.found);
+        added.remove(after.key());
+        return added;
+    }
+
+    /// The stored SQL that can be replaced in place. A new check or index has new edges instead.
+    private static Set<String> texts(CatalogObject object) {
+        var texts = new HashSet<String>();
+        switch (object) {
+            case Relation relation -> {
+                texts.add("definition " + relation.definition());
+                relation.columns().stream()
+                        .filter(column -> column.defaultText() != null)
+                        .forEach(column -> texts.add(column.number() + " " + column.defaultText()));
+                relation.triggers().stream()
+                        .filter(trigger -> trigger.condition() != null)
+                        .forEach(trigger -> texts.add(trigger.oid() + " " + trigger.condition()));
+            }
+            case Routine routine -> {
+                texts.add("source " + routine.source());
+                routine.parameters()
+                        .forEach(parameter -> texts.add("default " + parameter.defaultText()));
+            }
+            case UserType type -> texts.add("default " + type.defaultText());
+            default -> {}
+        }
+        return texts;
+    }
+
+    private void add(Dependencies.Edge edge) {
+        // The other kinds of edges lead to the object itself.
+        if (edge.type() == 'n' || edge.on().catalog() == BuiltIn.CLASS_RELATION) {
+            add(edge.on().catalog(), edge.on().object());
+        }
+    }
+
+    private static ObjectReferences find(CatalogObject object, Snapshot catalog) {
+        var references = new ObjectReferences(catalog);
+        Dependencies.of(object, catalog).forEach(references::add);
         references.addOthers(object);
         references.found.remove(object.key());
         return references;

@@ -149,7 +149,8 @@ final class Ownerships {
                 type.collation(),
                 type.isNotNull(),
                 type.defaultText(),
-                type.checks());
+                type.checks(),
+                type.references());
     }
 
     /// The sequences that its columns own go along.

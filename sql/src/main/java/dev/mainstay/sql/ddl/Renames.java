@@ -301,7 +301,8 @@ final class Renames {
                 type.collation(),
                 type.isNotNull(),
                 type.defaultText(),
-                type.checks());
+                type.checks(),
+                type.references());
     }
 
     private void domainConstraint(RenameStmt statement) {

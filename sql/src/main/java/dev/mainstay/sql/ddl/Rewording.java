@@ -45,11 +45,14 @@ final class Rewording {
     private Rewording(Ddl ddl, int renamed, boolean isOfViews) {
         this.ddl = ddl;
         this.before = ddl.view();
-        if (renamed == 0) {
-            for (var object : ddl.view().objects()) {
-                if (object instanceof UserType type && type.kind() == 'd') {
-                    domains.add(new DomainWords(type, analyzer()));
-                }
+        for (var object : ddl.view().objects()) {
+            if (object instanceof UserType type
+                    && type.kind() == 'd'
+                    && (renamed == 0
+                            || type.references().stream()
+                                    .anyMatch(reference -> reference.object() == renamed)
+                            || namesRowType(type.references(), renamed))) {
+                domains.add(new DomainWords(type, analyzer()));
             }
         }
         for (var routine : ddl.view().routines()) {

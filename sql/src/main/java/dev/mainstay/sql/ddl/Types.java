@@ -79,6 +79,7 @@ final class Types {
                         0,
                         false,
                         null,
+                        List.of(),
                         List.of()));
     }
 
@@ -131,7 +132,8 @@ final class Types {
                 type.collation(),
                 type.isNotNull(),
                 type.defaultText(),
-                type.checks());
+                type.checks(),
+                type.references());
     }
 
     private static List<EnumValue> renamed(UserType type, String old, String name) {

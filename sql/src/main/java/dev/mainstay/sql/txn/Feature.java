@@ -14,6 +14,9 @@ public enum Feature {
 
     /// Every commit names the term of its locks, and a new leader lets their owners reclaim them.
     FENCED_LOCKS(3, "reclaiming locks"),
+
+    /// A domain lists the objects that its default and checks name.
+    DOMAIN_REFERENCES(3, "a dependency of a domain"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -81,6 +81,7 @@ public final class SampleCatalog {
                 0,
                 false,
                 null,
+                List.of(),
                 List.of());
     }
 
@@ -100,7 +101,8 @@ public final class SampleCatalog {
                 0,
                 false,
                 null,
-                List.of(check));
+                List.of(check),
+                List.of());
     }
 
     private static Relation customer() {

@@ -122,6 +122,13 @@ public final class Dependencies {
         for (var check : type.checks()) {
             add(new Node(BuiltIn.CLASS_CONSTRAINT, check.oid(), 0), self, 'a');
         }
+        for (var reference : type.references()) {
+            int check = reference.dependent();
+            add(
+                    check == 0 ? self : new Node(BuiltIn.CLASS_CONSTRAINT, check, 0),
+                    new Node(reference.catalog(), reference.object(), reference.column()),
+                    'n');
+        }
     }
 
     private void add(Relation relation) {
