@@ -406,7 +406,7 @@ public final class SqlEngine implements Engine {
                             .cluster(cluster.relation(), cluster.indexname());
             case SessionStmt.ClusterStmt _ -> {}
             case SessionStmt.ReindexStmt reindex ->
-                    new Upkeep(work.env(), work.transaction()).reindex(reindex);
+                    new Upkeep(work.env(), work.transaction()).reindex(reindex, ddl(work));
             default -> DdlExecutor.run(statement, ddl(work));
         }
     }

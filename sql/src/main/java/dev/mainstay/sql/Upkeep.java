@@ -7,6 +7,8 @@ import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.DdlContext;
+import dev.mainstay.sql.ddl.DdlExecutor;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -21,8 +23,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// REINDEX and CLUSTER: the store looks after itself, so that nothing is left to do but to look
-/// whether the objects exist and belong to the user, and to take the locks that PostgreSQL takes.
+/// REINDEX and CLUSTER check that the objects exist and belong to the user, and take PostgreSQL's
+/// locks. The store looks after itself, so only indexes that call a user's function are built
+/// again.
 final class Upkeep {
 
     private final CatalogView catalog;
@@ -66,7 +69,7 @@ final class Upkeep {
                 .toList();
     }
 
-    void reindex(SessionStmt.ReindexStmt statement) {
+    void reindex(SessionStmt.ReindexStmt statement, DdlContext ddl) {
         var name = statement.name();
         var relation = statement.relation();
         List<Relation> tables;
@@ -90,6 +93,11 @@ final class Upkeep {
             checkOwner(BuiltIn.SUPERUSER, "database " + BuiltIn.DATABASE_NAME);
             tables = statement.kind() == ReindexObjectType.SYSTEM ? List.of() : indexed(0);
         }
+        var index =
+                relation != null && statement.kind() == ReindexObjectType.INDEX
+                        ? relation.relname()
+                        : null;
+        tables.forEach(table -> DdlExecutor.reindex(table, index, ddl));
         boolean isConcurrent =
                 statement.params().stream()
                         .anyMatch(option -> option.defname().equals("concurrently"));

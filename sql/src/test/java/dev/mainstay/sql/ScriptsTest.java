@@ -34,6 +34,7 @@ class ScriptsTest {
                 "ownership",
                 "privileges",
                 "procedures",
+                "reindex",
                 "rights",
                 "routines",
                 "row-types",

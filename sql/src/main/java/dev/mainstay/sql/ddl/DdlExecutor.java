@@ -3,9 +3,11 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Carries out statements that change the catalog, as part of their transaction.
 public final class DdlExecutor {
@@ -26,6 +28,20 @@ public final class DdlExecutor {
                     new Endings(ddl).run();
                     return -1;
                 });
+    }
+
+    /// Builds the indexes of a table again whose entries may be outdated: see [Reindex].
+    ///
+    /// @param index the name of the only index to build; null for all
+    public static void reindex(Relation table, @Nullable String index, DdlContext context) {
+        if (!Reindex.concerned(table, index).isEmpty()) {
+            run(
+                    context,
+                    ddl -> {
+                        new Reindex(ddl).run(table.oid(), index);
+                        return -1;
+                    });
+        }
     }
 
     private static long run(DdlContext context, ToLongFunction<Ddl> work) {
