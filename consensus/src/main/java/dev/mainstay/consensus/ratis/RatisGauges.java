@@ -6,7 +6,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.metrics.MetricRegistries;
+import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.RatisMetrics;
 import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Counter;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Gauge;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
@@ -30,15 +33,28 @@ final class RatisGauges {
     static void collect(String member, Map<String, Double> into) {
         var registries = MetricRegistries.global();
         for (var name : registries.getMetricRegistryInfos()) {
-            var registry = registries.get(name).orElse(null);
-            if (name.getPrefix().contains(member)
-                    && registry instanceof RatisMetricRegistryImpl ratis) {
-                var prefix = "ratis." + name.getMetricsComponentName() + ".";
-                ratis.getDropWizardMetricRegistry()
-                        .getMetrics()
-                        .forEach((metric, value) ->
-                                add(prefix + own(metric, name.getPrefix()), value, into));
+            if (name.getPrefix().contains(member)) {
+                registries.get(name).ifPresent(registry -> collect(registry, into));
             }
+        }
+    }
+
+    /// Adds the server's numbers. Ratis takes their registry out of the global list when a leader
+    /// steps down, but goes on writing to it.
+    static void collect(RaftServer.Division division, Map<String, Double> into) {
+        if (division.getRaftServerMetrics() instanceof RatisMetrics metrics) {
+            collect(metrics.getRegistry(), into);
+        }
+    }
+
+    private static void collect(RatisMetricRegistry registry, Map<String, Double> into) {
+        if (registry instanceof RatisMetricRegistryImpl ratis) {
+            var name = ratis.getMetricRegistryInfo();
+            var prefix = "ratis." + name.getMetricsComponentName() + ".";
+            ratis.getDropWizardMetricRegistry()
+                    .getMetrics()
+                    .forEach((metric, value) ->
+                            add(prefix + own(metric, name.getPrefix()), value, into));
         }
     }
 

@@ -363,6 +363,10 @@ public final class RatisLog implements ReplicatedLog {
         gauges.put("apply.stalled.seconds", (double) health.applyStalledSeconds());
         gauges.put("disk.full", health.isDiskFull() ? 1.0 : 0.0);
         RatisGauges.collect(self.toString(), gauges);
+        var server = current;
+        if (server != null) {
+            RatisGauges.collect(server.division(), gauges);
+        }
         RatisGauges.retainMembers(membership(), gauges);
         return gauges;
     }

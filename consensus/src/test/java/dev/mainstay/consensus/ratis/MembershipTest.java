@@ -437,6 +437,21 @@ class MembershipTest {
     }
 
     @Test
+    void aFormerLeader_stillReportsTheMembersCommitIndexes() throws Exception {
+        try (var group = LocalGroup.started(root, 2, LocalGroup.Options::calm)) {
+            var first = group.awaitLeader();
+            var second = group.followersOf(first).getFirst();
+            first.commit("x");
+
+            first.log().transferLeadership(second.id(), PATIENCE);
+
+            Await.until("follows", () -> first.log().standing().role() == Role.FOLLOWER);
+            assertThat(first.log().gauges())
+                    .containsKey("ratis.server." + first.id() + "_peerCommitIndex");
+        }
+    }
+
+    @Test
     void aMemberThatHasMoved_isFoundAtItsNewAddress() throws Exception {
         try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
             var leader = group.awaitLeader();
