@@ -7,7 +7,6 @@ import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.kv.AccessRules.OnDisk;
 import dev.mainstay.server.security.Doorkeeper;
-import dev.mainstay.server.security.Privilege;
 
 /// Decides who may make the calls that need [Privilege#ADMINISTRATOR]. It asks only this node's own
 /// state, so it needs no majority.
