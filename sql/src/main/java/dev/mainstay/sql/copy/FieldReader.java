@@ -1,13 +1,14 @@
 package dev.mainstay.sql.copy;
 
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.ByteSink;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ final class FieldReader {
 
     private final CopyOptions options;
     private final Charset charset;
-    private final List<@Nullable String> fields = new ArrayList<>();
+    private final List<@Nullable String> fields = new CheckedList<>();
 
     /// A field whose text is not a piece of the line.
     private byte[] scratch = new byte[256];
@@ -157,13 +158,14 @@ final class FieldReader {
 
     private void add(byte c) {
         if (length == scratch.length) {
-            scratch = Arrays.copyOf(scratch, length * 2);
+            scratch = ByteSink.grow(scratch, length + 1L);
         }
         scratch[length++] = c;
     }
 
     /// 22021 unless the bytes are text of the encoding.
     String text(byte[] bytes, int from, int to) {
+        Interrupts.check();
         var text = new String(bytes, from, to - from, charset);
         if (text.indexOf(REPLACEMENT) >= 0 || text.indexOf('\0') >= 0) {
             var in = ByteBuffer.wrap(bytes, from, to - from);

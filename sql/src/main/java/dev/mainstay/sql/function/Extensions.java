@@ -3,8 +3,8 @@ package dev.mainstay.sql.function;
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.seed.Seed;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +56,7 @@ public final class Extensions {
 
     /// All that `pg_available_extensions` lists, the preinstalled ones included.
     public static List<Available> all() {
-        var all = new ArrayList<>(ALL);
+        var all = new CheckedList<>(ALL);
         for (var extension : PREINSTALLED) {
             var comment =
                     extension.equals(OWN)
@@ -69,7 +69,7 @@ public final class Extensions {
 
     /// All that `pg_extension` lists.
     public static List<Extension> installed(CatalogView catalog) {
-        var installed = new ArrayList<>(PREINSTALLED);
+        var installed = new CheckedList<>(PREINSTALLED);
         for (var available : ALL) {
             var extension = catalog.extension(available.oid());
             if (extension != null) {

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// `parse_ident`: a qualified name taken apart.
@@ -23,7 +23,7 @@ final class NameParts {
     }
 
     PgArray read() {
-        var parts = new ArrayList<@Nullable Object>();
+        var parts = new CheckedList<@Nullable Object>();
         boolean isAfterDot = false;
         at = Ascii.skipSpace(name, 0);
         while (true) {

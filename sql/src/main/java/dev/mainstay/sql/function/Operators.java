@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.seed.Seed;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class Operators {
                             row.isTrue("oprcanmerge"),
                             row.isTrue("oprcanhash"));
             byOid.put(operator.oid(), operator);
-            byName.computeIfAbsent(operator.name(), _ -> new ArrayList<>()).add(operator);
+            byName.computeIfAbsent(operator.name(), _ -> new CheckedList<>()).add(operator);
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ public final class Procedures {
     private void add(Seed.Row row) {
         var procedure = procedure(row);
         byOid.put(procedure.oid(), procedure);
-        byName.computeIfAbsent(procedure.name(), _ -> new ArrayList<>()).add(procedure);
+        byName.computeIfAbsent(procedure.name(), _ -> new CheckedList<>()).add(procedure);
     }
 
     /// What only casts call, so that it has no name to be found by.

@@ -3,8 +3,8 @@ package dev.mainstay.sql.function;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Oids;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,7 +43,7 @@ public final class Routines {
         if (others.isEmpty()) {
             return builtIn;
         }
-        var all = new ArrayList<>(builtIn);
+        var all = new CheckedList<>(builtIn);
         others.forEach(routine -> all.add(procedure(catalog, routine)));
         return all;
     }
@@ -75,7 +75,7 @@ public final class Routines {
         var modes = new StringBuilder();
         parameters.forEach(parameter -> modes.append(parameter.mode()));
         boolean hasNames = parameters.stream().anyMatch(parameter -> !parameter.name().isEmpty());
-        var defaults = new ArrayList<String>();
+        var defaults = new CheckedList<String>();
         for (var parameter : parameters) {
             var text = parameter.defaultText();
             if (text != null) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.memory;
 
+import dev.mainstay.sql.error.CheckedList;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -135,7 +136,8 @@ public final class DeepSize {
             for (var element : array) {
                 meet(element);
             }
-        } else if (object.getClass().getName().startsWith("java.util.")) {
+        } else if (object instanceof CheckedList<?>
+                || object.getClass().getName().startsWith("java.util.")) {
             try {
                 enterCollection(object);
             } catch (ConcurrentModificationException

@@ -34,7 +34,9 @@ public final class NodeHeap {
     /// All threads stand still meanwhile: so many times as long as the last one took they run.
     private static final int PAUSE = 5;
 
-    private static final long PAUSE_MAX_NANOS = 10_000_000_000L;
+    /// Sessions wait for the next collection, so the pause ends after this time, unless the
+    /// collection itself took longer.
+    private static final long PAUSE_MAX_NANOS = 500_000_000L;
 
     /// For so long somebody waits for others that are about to take memory or to be done with it.
     private static final long PATIENCE_NANOS = 3_000_000_000L;
@@ -63,7 +65,8 @@ public final class NodeHeap {
 
     private final Object shortageLock = new Object();
 
-    private record Promise(long bytes, long nanos) {}
+    /// @param allocated the thread's count of allocated bytes at that time
+    private record Promise(long bytes, long nanos, long allocated) {}
 
     /// @param used how many bytes of `max` are taken, garbage included
     NodeHeap(LongSupplier used, long max, Runnable collector) {
@@ -138,6 +141,20 @@ public final class NodeHeap {
         }
     }
 
+    /// As [#need], for a caller that may ask at each step while its value grows. The heap is looked
+    /// at again only when the value or the thread's allocations have grown by a megabyte.
+    public void needGrowing(long bytes, int copies) {
+        if (bytes < LARGE) {
+            return;
+        }
+        var last = promises.get(Thread.currentThread());
+        if (last == null
+                || bytes * copies - last.bytes >= LARGE
+                || HeapUser.allocatedByThread() - last.allocated >= LARGE) {
+            need(bytes, copies);
+        }
+    }
+
     /// Waits until the heap is short no more, or nobody is left who could give way. The caller may
     /// be stopped meanwhile.
     void relieve() {
@@ -161,7 +178,9 @@ public final class NodeHeap {
         if (!isFree(bytes + promisedToOthers()) && !await(bytes, patience)) {
             return false;
         }
-        promises.put(Thread.currentThread(), new Promise(bytes, System.nanoTime()));
+        promises.put(
+                Thread.currentThread(),
+                new Promise(bytes, System.nanoTime(), HeapUser.allocatedByThread()));
         return true;
     }
 
@@ -233,7 +252,7 @@ public final class NodeHeap {
         long begin = System.nanoTime();
         collector.run();
         long end = System.nanoTime();
-        nextCollection = end + Math.min(PAUSE * (end - begin), PAUSE_MAX_NANOS);
+        nextCollection = end + Math.clamp(PAUSE_MAX_NANOS, end - begin, PAUSE * (end - begin));
 
         noteShortage();
     }

@@ -21,6 +21,7 @@ final class EqualityClass {
 
     final List<Member> members = new ArrayList<>();
     private final Set<Integer> types = new HashSet<>();
+    private @Nullable Member constant;
 
     /// @param type as the operator takes it
     record Member(Expr expression, int type, long tables) {}
@@ -33,16 +34,14 @@ final class EqualityClass {
     void add(Member member) {
         members.add(member);
         types.add(member.type());
+        if (constant == null && member.tables() == 0) {
+            constant = member;
+        }
     }
 
     /// A member that is the same for all rows, or null.
     @Nullable Member constant() {
-        for (var member : members) {
-            if (member.tables() == 0) {
-                return member;
-            }
-        }
-        return null;
+        return constant;
     }
 
     Expr equal(Member a, Member b) {

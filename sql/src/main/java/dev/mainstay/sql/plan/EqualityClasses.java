@@ -15,6 +15,10 @@ final class EqualityClasses {
     private final List<EqualityClass> classes = new ArrayList<>();
     private final Map<Membership, EqualityClass> byMember = new HashMap<>();
 
+    /// The classes of each expression, in the order of `classes`. Made when it is first needed, and
+    /// dropped when a class changes.
+    private @Nullable Map<Expr, List<EqualityClass>> byExpression;
+
     private record Membership(int family, int region, Expr expression, int type) {}
 
     EqualityClasses(Level level) {
@@ -87,6 +91,7 @@ final class EqualityClasses {
 
     private void enter(EqualityClass known, EqualityClass.Member member) {
         known.add(member);
+        byExpression = null;
         byMember.put(
                 new Membership(known.family, known.region, member.expression(), member.type()),
                 known);
@@ -111,13 +116,9 @@ final class EqualityClasses {
 
     /// The class in which the expression stands beside a constant, or null.
     @Nullable EqualityClass constant(Expr expression, int region) {
-        for (var known : classes) {
+        for (var known : containing(expression)) {
             if (known.region == region && known.constant() != null) {
-                for (var member : known.members) {
-                    if (member.expression().equals(expression)) {
-                        return known;
-                    }
-                }
+                return known;
             }
         }
         return null;
@@ -125,18 +126,31 @@ final class EqualityClasses {
 
     /// One expression for all that are equal, so that an order by one of them is an order by each.
     Expr canonical(Expr expression, int region) {
-        for (var known : classes) {
+        for (var known : containing(expression)) {
             if (known.region == region) {
-                for (var member : known.members) {
-                    if (member.expression().equals(expression)) {
-                        var constant = known.constant();
-                        return constant == null
-                                ? known.members.getFirst().expression()
-                                : constant.expression();
-                    }
-                }
+                var constant = known.constant();
+                return constant == null
+                        ? known.members.getFirst().expression()
+                        : constant.expression();
             }
         }
         return expression;
+    }
+
+    private List<EqualityClass> containing(Expr expression) {
+        if (classes.isEmpty()) {
+            return List.of();
+        }
+        if (byExpression == null) {
+            byExpression = new HashMap<>();
+            for (var known : classes) {
+                for (var member : known.members) {
+                    byExpression
+                            .computeIfAbsent(member.expression(), _ -> new ArrayList<>(1))
+                            .add(known);
+                }
+            }
+        }
+        return byExpression.getOrDefault(expression, List.of());
     }
 }

@@ -6,8 +6,10 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +24,7 @@ final class Grouping {
     private final Map<Integer, Expr> grouped;
     private final List<Expr> keys = new ArrayList<>();
     private final List<Integer> equalities = new ArrayList<>();
-    private final List<Expr.AggregateCall> calls = new ArrayList<>();
+    private final Set<Expr.AggregateCall> calls = new LinkedHashSet<>();
 
     /// With several sets a key is null where its set leaves it out, so that it is no longer the
     /// expression that it was made of: a column of its own for each clause of GROUP BY.
@@ -191,9 +193,7 @@ final class Grouping {
         }
         switch (expression) {
             case Expr.AggregateCall call -> {
-                if (!calls.contains(call)) {
-                    calls.add(call);
-                }
+                calls.add(call);
             }
             case Expr.Var column -> {
                 if (!column.equals(SET)) {

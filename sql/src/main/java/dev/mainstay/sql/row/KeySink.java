@@ -1,5 +1,6 @@
 package dev.mainstay.sql.row;
 
+import dev.mainstay.sql.memory.ByteSink;
 import java.util.Arrays;
 
 /// A key being written. One thread; may be used again after [#truncate].
@@ -69,7 +70,7 @@ public final class KeySink {
 
     private void reserve(int more) {
         if (length + more > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
+            bytes = ByteSink.grow(bytes, (long) length + more);
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.setting;
 
-import java.util.ArrayList;
+import dev.mainstay.sql.error.CheckedList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ public final class NameList {
 
     /// The names, or null where the text is no list.
     public static @Nullable List<String> parse(String text) {
-        var names = new ArrayList<String>();
+        var names = new CheckedList<String>();
         int i = skipBlanks(text, 0);
         if (i == text.length()) {
             return names;

@@ -4,6 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
+import dev.mainstay.sql.type.Room;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -341,7 +342,7 @@ public final class Settings {
         if (name.toLowerCase(Locale.ROOT).startsWith("ha.")) {
             throw invalidName(name).withDetail("\"ha\" is a reserved prefix.");
         }
-        for (var part : name.split("\\.", -1)) {
+        for (var part : Room.split(name, "\\.")) {
             boolean isIdentifier = !part.isEmpty() && !Character.isDigit(part.charAt(0));
             for (int i = 0; i < part.length() && isIdentifier; i++) {
                 char c = part.charAt(i);

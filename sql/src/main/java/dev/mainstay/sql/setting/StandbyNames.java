@@ -1,8 +1,8 @@
 package dev.mainstay.sql.setting;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -40,7 +40,7 @@ public record StandbyNames(boolean isAny, int count, List<String> names) {
     private static final class Parser {
 
         private final String text;
-        private final List<String> words = new ArrayList<>();
+        private final List<String> words = new CheckedList<>();
         private int at;
 
         private Parser(String text) {
@@ -90,7 +90,7 @@ public record StandbyNames(boolean isAny, int count, List<String> names) {
         }
 
         private List<String> list() {
-            var names = new ArrayList<String>();
+            var names = new CheckedList<String>();
             while (true) {
                 var word = word();
                 if ("(),".contains(word)) {

@@ -1,8 +1,9 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import java.io.ByteArrayOutputStream;
+import dev.mainstay.sql.memory.ByteSink;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ public record ArrayCodec(PgType element) implements Codec {
         var texts = literal.elements();
         @Nullable Object[] elements = new @Nullable Object[texts.size()];
         for (int i = 0; i < elements.length; i++) {
+            Interrupts.check();
             var part = texts.get(i);
             elements[i] = part == null ? null : element.codec().parse(part, typmod, formats);
         }
@@ -111,7 +113,7 @@ public record ArrayCodec(PgType element) implements Codec {
 
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var array = (PgArray) value;
-        var bytes = new ByteArrayOutputStream(20 + array.elements().length * 8);
+        var bytes = new ByteSink(20 + array.elements().length * 8);
         try (var out = new DataOutputStream(bytes)) {
             out.writeInt(array.dimensions());
             out.writeInt(hasNull(array) ? 1 : 0);

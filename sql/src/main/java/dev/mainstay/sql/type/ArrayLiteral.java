@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class ArrayLiteral {
     /// What a short element takes, about.
     private static final int ELEMENT_BYTES = 28;
 
-    private final List<@Nullable String> elements = new ArrayList<>();
+    private final List<@Nullable String> elements = new CheckedList<>();
     private final int[] counts = new int[MAX_DIMENSIONS];
     private final int[] lastCounts = new int[MAX_DIMENSIONS];
     private int dimensions;
@@ -92,8 +92,8 @@ final class ArrayLiteral {
 
     /// `[1:2][0:3]=`; leaves the lower bounds behind and answers the lengths.
     private int[] readBounds() {
-        var lower = new ArrayList<Integer>();
-        var sizes = new ArrayList<Integer>();
+        var lower = new CheckedList<Integer>();
+        var sizes = new CheckedList<Integer>();
         at = Ascii.skipSpace(text, 0);
         while (text.startsWith("[", at)) {
             if (lower.size() == MAX_DIMENSIONS) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.io.DataOutputStream;
@@ -35,6 +36,7 @@ public final class Binary {
 
     /// The next value with its length before it, as arrays and rows hold them.
     static @Nullable Object value(ByteBuffer in, PgType type, int typmod) {
+        Interrupts.check();
         int length = in.getInt();
         if (length == -1) {
             return null;

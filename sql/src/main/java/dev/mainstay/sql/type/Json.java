@@ -1,10 +1,12 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// A jsonb value. Equal numbers are equal values, whatever digits they show. The arrays inside are
-/// only for reading.
+/// only for reading. The constructors check for interrupts, on behalf of every loop that builds a
+/// value.
 public sealed interface Json extends Comparable<Json> {
 
     /// JSON's null, which is a value and no missing one.
@@ -17,13 +19,25 @@ public sealed interface Json extends Comparable<Json> {
         public static final Bool FALSE = new Bool(false);
     }
 
-    record Numeral(Numeric value) implements Json {}
+    record Numeral(Numeric value) implements Json {
+        public Numeral {
+            Interrupts.check();
+        }
+    }
 
-    record Text(String value) implements Json {}
+    record Text(String value) implements Json {
+        public Text {
+            Interrupts.check();
+        }
+    }
 
     record Array(Json[] elements) implements Json {
 
         public static final Array EMPTY = new Array(new Json[0]);
+
+        public Array {
+            Interrupts.check();
+        }
 
         public int size() {
             return elements.length;
@@ -44,6 +58,10 @@ public sealed interface Json extends Comparable<Json> {
     record Members(String[] keys, Json[] values) implements Json {
 
         public static final Members EMPTY = new Members(new String[0], new Json[0]);
+
+        public Members {
+            Interrupts.check();
+        }
 
         public int size() {
             return keys.length;

@@ -52,7 +52,7 @@ final class MacCodec implements Codec {
         if (text.indexOf(':') >= 0 && text.indexOf('-') >= 0) {
             return "";
         }
-        var parts = text.split("[:.-]", -1);
+        var parts = Room.split(text, "[:.-]");
         if (parts.length == 6 && text.indexOf('.') < 0) {
             var all = new StringBuilder();
             for (var part : parts) {

@@ -1,10 +1,11 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.StringJoiner;
 
@@ -14,10 +15,10 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
     /// The ranges in order, with those made one that touch or overlap.
     public PgMultirange of(Collection<PgRange> parts) {
         var order = ranges.order();
-        var sorted = new ArrayList<>(parts);
+        var sorted = new CheckedList<>(parts);
         sorted.removeIf(PgRange::isEmpty);
         sorted.sort(order::compare);
-        var joined = new ArrayList<PgRange>();
+        var joined = new CheckedList<PgRange>();
         for (var part : sorted) {
             var last = joined.isEmpty() ? PgRange.EMPTY : joined.getLast();
             if (order.overlap(last, part) || order.areAdjacent(last, part)) {
@@ -31,7 +32,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
 
     @Override
     public Object parse(String text, int typmod, Formats formats) {
-        var parts = new ArrayList<PgRange>();
+        var parts = new CheckedList<PgRange>();
         int at = Ascii.skipSpace(text, 0);
         if (!text.startsWith("{", at)) {
             throw malformed(text, "Missing left brace.");
@@ -95,6 +96,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
     public String format(Object value, Formats formats) {
         var text = new StringJoiner(",", "{", "}");
         for (var part : ((PgMultirange) value).ranges()) {
+            Interrupts.check();
             text.add(ranges.format(part, formats));
         }
         return text.toString();
@@ -105,7 +107,7 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
         try {
             var in = ByteBuffer.wrap(binary);
             int count = in.getInt();
-            var parts = new ArrayList<PgRange>();
+            var parts = new CheckedList<PgRange>();
             for (int i = 0; i < count; i++) {
                 if (Binary.value(in, range, typmod) instanceof PgRange part) {
                     parts.add(part);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.math.BigDecimal;
@@ -63,6 +64,7 @@ public final class Numeric implements Comparable<Numeric> {
                 || (long) value.precision() - value.scale() > MAX_INTEGER_DIGITS) {
             throw overflow();
         }
+        Interrupts.check();
         var exact = value.scale() < 0 ? value.setScale(0) : value;
         var unscaled = exact.unscaledValue();
         return unscaled.bitLength() < 64

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,11 @@ public record PgArray(
 
     private static final int[] NONE = {};
     private static final int[] ONE = {1};
+
+    /// Every loop that makes such values can be interrupted here.
+    public PgArray {
+        Interrupts.check();
+    }
 
     public static PgArray of(PgType elementType, @Nullable Object... elements) {
         return elements.length == 0

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.type;
 
-import java.util.ArrayList;
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.Interrupts;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// A row as a value. `types` are those of the fields, which the value carries because `record` does
 /// not say them; `typeOid` is the composite type's, or that of `record`.
 public record PgRecord(int typeOid, List<PgType> types, @Nullable Object[] fields) {
+
+    /// Every loop that makes such values can be interrupted here.
+    public PgRecord {
+        Interrupts.check();
+    }
 
     /// What the fields are called; empty if the value does not know.
     public List<String> names() {
@@ -29,8 +35,8 @@ public record PgRecord(int typeOid, List<PgType> types, @Nullable Object[] field
         if (first == fields.length) {
             return this;
         }
-        var keptTypes = new ArrayList<PgType>();
-        var kept = new ArrayList<@Nullable Object>();
+        var keptTypes = new CheckedList<PgType>();
+        var kept = new CheckedList<@Nullable Object>();
         for (int i = 0; i < fields.length; i++) {
             if (!isDropped(i)) {
                 keptTypes.add(types.get(i));

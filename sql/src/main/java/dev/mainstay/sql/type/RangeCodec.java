@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.memory.ByteSink;
 import dev.mainstay.sql.type.PgRange.Bound;
-import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -85,7 +85,7 @@ public record RangeCodec(PgType element) implements Codec {
         if (range.isEmpty()) {
             return new byte[] {EMPTY};
         }
-        var bytes = new ByteArrayOutputStream();
+        var bytes = new ByteSink(32);
         try (var out = new DataOutputStream(bytes)) {
             out.write(flags(range));
             for (var bound : new Bound[] {range.lower(), range.upper()}) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ final class RangeLiteral {
     private final boolean isEmpty;
 
     RangeLiteral(String text) {
+        Interrupts.check();
         this.text = text;
         isEmpty = Ascii.trim(text).equalsIgnoreCase("empty");
         if (!isEmpty) {

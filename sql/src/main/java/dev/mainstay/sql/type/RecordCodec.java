@@ -2,7 +2,7 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import java.io.ByteArrayOutputStream;
+import dev.mainstay.sql.memory.ByteSink;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -129,7 +129,7 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
 
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var row = (PgRecord) value;
-        var bytes = new ByteArrayOutputStream();
+        var bytes = new ByteSink(32);
         try (var out = new DataOutputStream(bytes)) {
             out.writeInt((int) row.types().stream().filter(type -> !isDropped(type)).count());
             for (int i = 0; i < row.fields().length; i++) {

@@ -17,7 +17,17 @@ public final class Room {
     /// A text that grows is copied to twice its length, of two bytes a character.
     private static final int COPIES = 4;
 
+    /// What a short text takes, with the reference to it.
+    private static final int PART_BYTES = 48;
+
     private Room() {}
+
+    /// `text.split(separator, -1)` for a text of the client's, which may consist of millions of
+    /// parts.
+    public static String[] split(String text, String separator) {
+        check((long) PART_BYTES * text.length() / 2);
+        return text.split(separator, -1);
+    }
 
     /// 53200 before so many bytes are taken at once, if no value may be so large or the node has no
     /// room for it now.
@@ -27,6 +37,6 @@ public final class Room {
             throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
                     .withDetail("Failed on request of size " + bytes + ".");
         }
-        NodeHeap.OF_PROCESS.need(bytes, COPIES);
+        NodeHeap.OF_PROCESS.needGrowing(bytes, COPIES);
     }
 }

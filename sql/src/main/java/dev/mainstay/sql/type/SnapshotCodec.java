@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.CheckedList;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ final class SnapshotCodec implements Codec {
     }
 
     private static @Nullable PgSnapshot read(String text) {
-        var parts = text.split(":", -1);
+        var parts = Room.split(text, ":");
         if (parts.length != 3) {
             return null;
         }
@@ -27,8 +27,8 @@ final class SnapshotCodec implements Codec {
         if (min <= 0 || max < min) {
             return null;
         }
-        var running = new ArrayList<Long>();
-        for (var part : parts[2].isEmpty() ? new String[0] : parts[2].split(",", -1)) {
+        var running = new CheckedList<Long>();
+        for (var part : parts[2].isEmpty() ? new String[0] : Room.split(parts[2], ",")) {
             long transaction = number(part);
             long last = running.isEmpty() ? min : running.getLast();
             if (transaction < last || transaction >= max) {
@@ -73,7 +73,7 @@ final class SnapshotCodec implements Codec {
         if (count < 0 || in.remaining() != count * 8L) {
             throw Binary.malformed();
         }
-        var running = new ArrayList<Long>();
+        var running = new CheckedList<Long>();
         while (in.hasRemaining()) {
             running.add(in.getLong());
         }

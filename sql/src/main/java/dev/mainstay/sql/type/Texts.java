@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
@@ -87,6 +88,7 @@ public final class Texts {
         }
         int length = typmod - TYPMOD_HEADER;
         int missing = length - length(text);
+        Interrupts.check();
         return missing >= 0
                 ? text + " ".repeat(missing)
                 : cut(text, length, isExplicit, "character");

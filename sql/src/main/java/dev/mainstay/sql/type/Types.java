@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.seed.Seed;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class Types {
 
         Map<Integer, PgType> load() {
             for (var row : Seed.of("pg_attribute").rows()) {
-                attributes.computeIfAbsent(row.oid("attrelid"), _ -> new ArrayList<>()).add(row);
+                attributes.computeIfAbsent(row.oid("attrelid"), _ -> new CheckedList<>()).add(row);
             }
             for (var row : Seed.of("pg_type").rows()) {
                 rows.put(row.oid("oid"), row);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.execute.expression;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.function.Sequences;
 import dev.mainstay.sql.query.Expr;
@@ -56,6 +57,7 @@ final class Conversions {
             }
             @Nullable Object[] elements = new @Nullable Object[array.elements().length];
             for (int i = 0; i < elements.length; i++) {
+                Interrupts.check();
                 cell.content = array.elements()[i];
                 elements[i] = element.value(left, right);
             }

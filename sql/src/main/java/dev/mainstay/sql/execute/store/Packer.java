@@ -1,12 +1,12 @@
 package dev.mainstay.sql.execute.store;
 
+import dev.mainstay.sql.memory.ByteSink;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.TimeTz;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -154,7 +154,7 @@ final class Packer {
 
     private void reserve(int more) {
         if (length + more > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
+            bytes = ByteSink.grow(bytes, (long) length + more);
         }
     }
 }

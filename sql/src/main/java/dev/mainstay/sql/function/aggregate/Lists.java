@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.aggregate;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
@@ -12,7 +13,6 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Room;
 import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +94,7 @@ final class Lists {
     private static final class Elements implements Aggregate.State {
 
         private final PgType type;
-        private final List<@Nullable Object> elements = new ArrayList<>();
+        private final List<@Nullable Object> elements = new CheckedList<>();
         private final Growth room = new Growth();
 
         Elements(PgType type) {
@@ -122,7 +122,7 @@ final class Lists {
     private static final class Nested implements Aggregate.State {
 
         private final PgType type;
-        private final List<@Nullable Object> elements = new ArrayList<>();
+        private final List<@Nullable Object> elements = new CheckedList<>();
         private int count;
         private int[] lengths = {};
         private final Growth room = new Growth();

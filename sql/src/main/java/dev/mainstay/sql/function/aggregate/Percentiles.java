@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.aggregate;
 
 import static dev.mainstay.sql.function.Arguments.float8;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
@@ -13,7 +14,6 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +70,7 @@ final class Percentiles {
 
         private final Call call;
         private final boolean isContinuous;
-        private final List<Object> values = new ArrayList<>();
+        private final List<Object> values = new CheckedList<>();
 
         Percentile(Call call, boolean isContinuous) {
             this.call = call;

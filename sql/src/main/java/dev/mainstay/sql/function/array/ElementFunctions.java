@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.array;
 
 import static dev.mainstay.sql.function.Arguments.array;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -11,7 +12,6 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ public final class ElementFunctions {
             return null;
         }
         checkSearched(array);
-        var found = new ArrayList<@Nullable Object>();
+        var found = new CheckedList<@Nullable Object>();
         for (int i = 0; i < array.elements().length; i++) {
             if (isEqual(array, i, wanted)) {
                 found.add(array.lowerBounds()[0] + i);
@@ -89,7 +89,7 @@ public final class ElementFunctions {
         if (array.dimensions() > 1) {
             throw ArrayErrors.unsupported("removing elements from");
         }
-        var kept = new ArrayList<@Nullable Object>(array.elements().length);
+        var kept = new CheckedList<@Nullable Object>(array.elements().length);
         for (int i = 0; i < array.elements().length; i++) {
             if (!isEqual(array, i, wanted)) {
                 kept.add(array.elements()[i]);

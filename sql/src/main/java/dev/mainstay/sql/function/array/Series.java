@@ -6,6 +6,7 @@ import static dev.mainstay.sql.function.Arguments.int4;
 import static dev.mainstay.sql.function.Arguments.integer;
 import static dev.mainstay.sql.function.Arguments.numeric;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -14,7 +15,6 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
@@ -47,7 +47,7 @@ public final class Series {
     /// `information_schema._pg_expandarray`: each element with its place from 1.
     private static Iterator<@Nullable Object> numbered(PgArray array) {
         var types = List.of(array.elementType(), Types.get(Oids.INT4));
-        var rows = new ArrayList<@Nullable Object>();
+        var rows = new CheckedList<@Nullable Object>();
         for (var element : array.elements()) {
             @Nullable Object[] fields = {element, rows.size() + 1};
             rows.add(new PgRecord(Oids.RECORD, types, fields));

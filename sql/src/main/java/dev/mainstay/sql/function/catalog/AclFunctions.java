@@ -5,13 +5,14 @@ import static dev.mainstay.sql.function.catalog.Results.oid;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Grants.Grant;
 import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
-import java.util.ArrayList;
+import dev.mainstay.sql.type.Room;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ final class AclFunctions {
     }
 
     private static Iterator<@Nullable Object> explode(Call call, @Nullable Object items) {
-        var rows = new ArrayList<@Nullable Object>();
+        var rows = new CheckedList<@Nullable Object>();
         if (items instanceof PgArray array) {
             for (var item : Results.strings(array)) {
                 var grant = read(call.env().catalog(), item);
@@ -105,7 +106,7 @@ final class AclFunctions {
 
     private static Object make(Call call, @Nullable Object[] a) {
         var letters = new StringBuilder();
-        for (var name : String.valueOf(a[2]).split(",", -1)) {
+        for (var name : Room.split(String.valueOf(a[2]), ",")) {
             letters.append(Privileges.letter(name.strip().toUpperCase(java.util.Locale.ROOT)));
         }
         var sorted = Privileges.sorted(letters.toString());

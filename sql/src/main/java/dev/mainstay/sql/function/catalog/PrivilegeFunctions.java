@@ -13,6 +13,7 @@ import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.function.catalog.Rights.Target;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Room;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -163,7 +164,7 @@ final class PrivilegeFunctions {
             return null;
         }
         var rights = new Rights(call.env().catalog(), role);
-        for (var name : String.valueOf(privileges).split(",", -1)) {
+        for (var name : Room.split(String.valueOf(privileges), ",")) {
             var wanted = Wanted.of(name, kind);
             if (isPublic(call, target) && wanted.letter == 'r' && !wanted.withOption) {
                 return true;
@@ -259,7 +260,7 @@ final class PrivilegeFunctions {
     private static Object role(Call call, Role role, @Nullable Object other, @Nullable Object how) {
         int wanted = user(call, other).oid();
         var rights = new Rights(call.env().catalog(), role);
-        for (var part : String.valueOf(how).split(",", -1)) {
+        for (var part : Room.split(String.valueOf(how), ",")) {
             var name = part.strip().toUpperCase(Locale.ROOT);
             boolean has =
                     switch (name) {

@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.catalog;
 
 import static dev.mainstay.sql.function.catalog.Results.oid;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -11,7 +12,6 @@ import dev.mainstay.sql.function.Routines;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Identifiers;
 import dev.mainstay.sql.type.Oids;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +51,7 @@ final class ProcedureFunctions {
         if (procedure == null) {
             return null;
         }
-        var list = new ArrayList<String>();
+        var list = new CheckedList<String>();
         for (int i = 0; i < types(procedure).size(); i++) {
             if (mode(procedure, i) != 't') {
                 var value = isWhole ? defaultOf(call, procedure, i) : null;

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.function.catalog;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ final class Results {
 
     /// A row of a function with several OUT parameters.
     static PgRecord row(int[] types, @Nullable Object... values) {
-        var found = new ArrayList<PgType>();
+        var found = new CheckedList<PgType>();
         for (int type : types) {
             found.add(Types.get(type));
         }
@@ -52,7 +52,7 @@ final class Results {
     }
 
     static List<String> strings(PgArray array) {
-        var strings = new ArrayList<String>();
+        var strings = new CheckedList<String>();
         for (var element : array.elements()) {
             strings.add(String.valueOf(element));
         }

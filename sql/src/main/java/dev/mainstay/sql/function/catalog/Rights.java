@@ -9,7 +9,7 @@ import dev.mainstay.sql.catalog.Membership;
 import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
-import java.util.ArrayList;
+import dev.mainstay.sql.error.CheckedList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class Rights {
     private record Memberships(List<Membership> all) {
 
         static Memberships in(CatalogView catalog) {
-            var all = new ArrayList<Membership>();
+            var all = new CheckedList<Membership>();
             for (var object : catalog.objects()) {
                 if (object instanceof Membership m) {
                     all.add(m);
@@ -163,7 +163,7 @@ public final class Rights {
         if (isMemberOf(target.owner)) {
             return new Grantor(target.owner, wanted);
         }
-        var grants = new ArrayList<>(grants(target));
+        var grants = new CheckedList<>(grants(target));
         if (target.column != 0) {
             grants.addAll(grants(target.whole()));
         }

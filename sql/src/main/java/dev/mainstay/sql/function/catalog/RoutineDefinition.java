@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.catalog;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.type.Identifiers;
+import dev.mainstay.sql.type.Room;
 import java.util.Set;
 
 /// `pg_get_functiondef`: the statement that makes a function.
@@ -82,7 +83,7 @@ final class RoutineDefinition {
         text.append(" SET ").append(Identifiers.quote(name)).append(" TO ");
         if (LISTS.contains(name)) {
             var separator = "";
-            for (var part : value.split(",", -1)) {
+            for (var part : Room.split(value, ",")) {
                 var plain = part.strip().replace("\"", "");
                 text.append(separator).append('\'').append(plain.replace("'", "''")).append('\'');
                 separator = ", ";

@@ -4,12 +4,12 @@ import static dev.mainstay.sql.function.catalog.Results.oid;
 
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.system.Dependencies.Node;
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ final class SchemaFunctions {
         var catalog = call.env().catalog();
         var setting = String.valueOf(call.env().setting("search_path"));
         boolean namesCatalog = setting.contains("pg_catalog");
-        var names = new ArrayList<String>();
+        var names = new CheckedList<String>();
         for (int namespace : catalog.searchPath()) {
             var schema = catalog.namespace(namespace);
             if (schema == null) {
@@ -85,7 +85,7 @@ final class SchemaFunctions {
     }
 
     private static Iterator<@Nullable Object> keywords() {
-        var rows = new ArrayList<@Nullable Object>();
+        var rows = new CheckedList<@Nullable Object>();
         for (var row : Seed.of("pg_keywords").rows()) {
             rows.add(
                     Results.row(
@@ -100,7 +100,7 @@ final class SchemaFunctions {
     }
 
     private static Iterator<@Nullable Object> options(@Nullable Object options) {
-        var rows = new ArrayList<@Nullable Object>();
+        var rows = new CheckedList<@Nullable Object>();
         if (options instanceof PgArray array) {
             for (var option : Results.strings(array)) {
                 int equals = option.indexOf('=');

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.catalog;
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.system.TableSizes;
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.execute.SystemTables;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
@@ -16,7 +17,6 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -146,7 +146,7 @@ final class StatisticsFunctions {
         var env = call.env();
         Relation relation =
                 Objects.requireNonNull(env.catalog().relation(BuiltIn.PG_CATALOG, view));
-        var found = new ArrayList<Map<String, @Nullable Object>>();
+        var found = new CheckedList<Map<String, @Nullable Object>>();
         env.service(SystemTables.class)
                 .rows(relation.oid(), Map.of(), env)
                 .forEachRemaining(row -> {
@@ -171,8 +171,8 @@ final class StatisticsFunctions {
 
     /// A row with what the function's OUT parameters name.
     private static PgRecord row(Procedure function, Map<String, @Nullable Object> values) {
-        var types = new ArrayList<Integer>();
-        var fields = new ArrayList<@Nullable Object>();
+        var types = new CheckedList<Integer>();
+        var fields = new CheckedList<@Nullable Object>();
         for (int i = 0; i < function.modes().length(); i++) {
             if (function.modes().charAt(i) == 'o') {
                 types.add(function.allTypes().get(i));
@@ -185,7 +185,7 @@ final class StatisticsFunctions {
     private static Iterator<@Nullable Object> rows(
             String function, List<Map<String, @Nullable Object>> found) {
         var procedure = Procedures.named(function).getFirst();
-        var rows = new ArrayList<@Nullable Object>();
+        var rows = new CheckedList<@Nullable Object>();
         for (Map<String, @Nullable Object> values : found) {
             rows.add(row(procedure, values));
         }
@@ -209,7 +209,7 @@ final class StatisticsFunctions {
         var process = arguments[0];
         var encryption = new HashMap<@Nullable Object, Map<String, @Nullable Object>>();
         read(call, "pg_stat_ssl").forEach(row -> encryption.put(row.get("pid"), row));
-        var found = new ArrayList<Map<String, @Nullable Object>>();
+        var found = new CheckedList<Map<String, @Nullable Object>>();
         for (Map<String, @Nullable Object> row : read(call, "pg_stat_activity")) {
             if (process == null || process.equals(row.get("pid"))) {
                 var tls = encryption.getOrDefault(row.get("pid"), Map.of());

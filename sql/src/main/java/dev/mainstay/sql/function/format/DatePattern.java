@@ -1,6 +1,6 @@
 package dev.mainstay.sql.function.format;
 
-import java.util.ArrayList;
+import dev.mainstay.sql.error.CheckedList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ record DatePattern(String text, Field field, Case letters) {
     private static final List<DatePattern> ALL = all();
 
     private static List<DatePattern> all() {
-        var all = new ArrayList<DatePattern>();
+        var all = new CheckedList<DatePattern>();
         letters(all, "A.D.", Field.AD_DOTTED, "B.C.", Field.AD_DOTTED);
         letters(all, "A.M.", Field.AM_DOTTED, "P.M.", Field.AM_DOTTED);
         letters(all, "AD", Field.AD, "BC", Field.AD);

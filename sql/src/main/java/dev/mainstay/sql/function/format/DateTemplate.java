@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.format;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.memory.BoundedCache;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,7 @@ record DateTemplate(List<Node> nodes) {
     }
 
     private static DateTemplate parse(String template) {
-        var nodes = new ArrayList<Node>();
+        var nodes = new CheckedList<Node>();
         int at = 0;
         while (at < template.length()) {
             boolean isFilled = has(template, at, "FM");

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function.format;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.BoundedCache;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ final class NumberTemplate {
     private static final BoundedCache<String, NumberTemplate> CACHE =
             new BoundedCache<>(CACHED_BYTES_MAX);
 
-    final List<Node> nodes = new ArrayList<>();
+    final List<Node> nodes = new CheckedList<>();
 
     /// Digits before and after the point, and those that `V` shifts.
     int before;

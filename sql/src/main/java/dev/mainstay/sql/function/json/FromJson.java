@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Call;
@@ -10,7 +12,6 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.json.JsonNode.Kind;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class FromJson {
     /// What a composite type's rows consist of.
     List<RowColumn> columns(PgType composite) {
         var relation = call.env().catalog().relation(composite.relation());
-        var columns = new ArrayList<RowColumn>();
+        var columns = new CheckedList<RowColumn>();
         if (relation != null) {
             for (var column : relation.columns()) {
                 // A dropped column stays a field.
@@ -88,6 +89,7 @@ final class FromJson {
 
     private @Nullable Object plain(
             Source source, PgType type, int typmod, String place, @Nullable Object present) {
+        Interrupts.check();
         if (source.kind() == Kind.NULL) {
             return null;
         }
@@ -118,7 +120,7 @@ final class FromJson {
             throw SqlException.unsupported("an array of this type");
         }
         var lengths = lengths(source);
-        var values = new ArrayList<@Nullable Object>();
+        var values = new CheckedList<@Nullable Object>();
         collect(source, lengths, 0, element, typmod, values, place);
         if (values.isEmpty()) {
             return PgArray.of(element);
@@ -130,7 +132,7 @@ final class FromJson {
 
     /// The first elements say how deep the array is.
     private static int[] lengths(Source array) {
-        var lengths = new ArrayList<Integer>();
+        var lengths = new CheckedList<Integer>();
         Source source = array;
         while (source.kind() == Kind.ARRAY) {
             var elements = source.elements();

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
@@ -10,7 +11,6 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +126,7 @@ final class JsonAggregates {
     private static final class ValueArray implements Aggregate.State {
 
         private final Call call;
-        private final List<Json> values = new ArrayList<>();
+        private final List<Json> values = new CheckedList<>();
         private long bytes;
 
         ValueArray(Call call) {
@@ -155,8 +155,8 @@ final class JsonAggregates {
     private static final class ValueObject implements Aggregate.State {
 
         private final Call call;
-        private final List<String> keys = new ArrayList<>();
-        private final List<Json> values = new ArrayList<>();
+        private final List<String> keys = new CheckedList<>();
+        private final List<Json> values = new CheckedList<>();
         private long bytes;
 
         ValueObject(Call call) {

@@ -3,6 +3,7 @@ package dev.mainstay.sql.function.json;
 import static dev.mainstay.sql.function.Arguments.array;
 import static dev.mainstay.sql.function.Arguments.bool;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -12,7 +13,6 @@ import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import org.jspecify.annotations.Nullable;
@@ -128,8 +128,8 @@ final class JsonConstructors {
             return null;
         }
         checkEven(spread.values.length, "jsonb_build_object");
-        var keys = new ArrayList<String>();
-        var values = new ArrayList<Json>();
+        var keys = new CheckedList<String>();
+        var values = new CheckedList<Json>();
         for (int i = 0; i < spread.values.length; i += 2) {
             var key = spread.values[i];
             if (key == null) {
@@ -156,10 +156,10 @@ final class JsonConstructors {
     }
 
     /// Keys and texts, as `json_object` makes an object of them.
-    private record Pairs(ArrayList<String> keys, ArrayList<@Nullable String> values) {
+    private record Pairs(CheckedList<String> keys, CheckedList<@Nullable String> values) {
 
         Pairs() {
-            this(new ArrayList<>(), new ArrayList<>());
+            this(new CheckedList<>(), new CheckedList<>());
         }
 
         void add(@Nullable Object key, @Nullable Object value) {
@@ -187,7 +187,7 @@ final class JsonConstructors {
         }
 
         Json value() {
-            var found = new ArrayList<Json>(Collections.nCopies(keys.size(), Json.Null.VALUE));
+            var found = new CheckedList<Json>(Collections.nCopies(keys.size(), Json.Null.VALUE));
             for (int i = 0; i < keys.size(); i++) {
                 var value = values.get(i);
                 if (value != null) {

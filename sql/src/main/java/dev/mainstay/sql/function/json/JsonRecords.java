@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -9,7 +10,6 @@ import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 import dev.mainstay.sql.type.json.JsonNode.Kind;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -48,7 +48,7 @@ final class JsonRecords {
         }
         if (base instanceof PgRecord row && !row.names().isEmpty()) {
             var names = row.names();
-            var columns = new ArrayList<RowColumn>();
+            var columns = new CheckedList<RowColumn>();
             for (int i = 0; i < names.size(); i++) {
                 columns.add(new RowColumn(names.get(i), row.types().get(i), -1));
             }

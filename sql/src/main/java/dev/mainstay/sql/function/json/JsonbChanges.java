@@ -6,6 +6,7 @@ import static dev.mainstay.sql.function.Arguments.int4;
 import static dev.mainstay.sql.function.Arguments.text;
 import static dev.mainstay.sql.function.json.JsonbFunctions.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -13,7 +14,6 @@ import dev.mainstay.sql.function.json.PathChange.Kind;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.json.JsonReader;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -80,13 +80,13 @@ final class JsonbChanges {
     /// Two objects become one; everything else an array.
     private static Json concat(Json a, Json b) {
         if (a instanceof Json.Members first && b instanceof Json.Members second) {
-            var keys = new ArrayList<>(Arrays.asList(first.keys()));
-            var values = new ArrayList<>(Arrays.asList(first.values()));
+            var keys = new CheckedList<>(Arrays.asList(first.keys()));
+            var values = new CheckedList<>(Arrays.asList(first.values()));
             keys.addAll(Arrays.asList(second.keys()));
             values.addAll(Arrays.asList(second.values()));
             return JsonReader.members(keys, values);
         }
-        var elements = new ArrayList<>(elements(a));
+        var elements = new CheckedList<>(elements(a));
         elements.addAll(elements(b));
         return new Json.Array(elements.toArray(Json[]::new));
     }
@@ -113,8 +113,8 @@ final class JsonbChanges {
     private static Json delete(Json value, Set<String> names) {
         return switch (value) {
             case Json.Members members -> {
-                var keys = new ArrayList<String>();
-                var values = new ArrayList<Json>();
+                var keys = new CheckedList<String>();
+                var values = new CheckedList<Json>();
                 for (int i = 0; i < members.size(); i++) {
                     if (!names.contains(members.keys()[i])) {
                         keys.add(members.keys()[i]);
@@ -154,8 +154,8 @@ final class JsonbChanges {
     private static Json stripNulls(Json value) {
         return switch (value) {
             case Json.Members members -> {
-                var keys = new ArrayList<String>();
-                var values = new ArrayList<Json>();
+                var keys = new CheckedList<String>();
+                var values = new CheckedList<Json>();
                 for (int i = 0; i < members.size(); i++) {
                     if (!(members.values()[i] instanceof Json.Null)) {
                         keys.add(members.keys()[i]);

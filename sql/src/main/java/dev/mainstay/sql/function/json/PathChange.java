@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.PgArray;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -144,7 +144,7 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
     }
 
     static <T> T[] removed(T[] values, int index) {
-        List<T> all = new ArrayList<>(Arrays.asList(values));
+        List<T> all = new CheckedList<>(Arrays.asList(values));
         all.remove(index);
         return all.toArray(Arrays.copyOf(values, 0));
     }

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
-import java.util.ArrayList;
 import java.util.List;
 
 /// What the fields of a row are called: by the value itself, by its type, else f1, f2 and so on.
@@ -16,7 +16,7 @@ final class RowNames {
         if (!names.isEmpty() || row.fields().length == 0) {
             return names;
         }
-        var found = new ArrayList<String>();
+        var found = new CheckedList<String>();
         if (row.typeOid() != Oids.RECORD) {
             var type = call.env().catalog().type(row.typeOid());
             var relation = type == null ? null : call.env().catalog().relation(type.relation());

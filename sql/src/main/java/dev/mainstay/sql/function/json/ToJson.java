@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
@@ -12,7 +13,6 @@ import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.json.JsonErrors;
 import dev.mainstay.sql.type.json.JsonParser;
 import dev.mainstay.sql.type.json.JsonReader;
-import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /// Makes jsonb values of SQL values.
@@ -37,8 +37,8 @@ final class ToJson {
         }
         if (value instanceof PgRecord row) {
             var names = RowNames.of(row, call);
-            var present = new ArrayList<String>(names.size());
-            var values = new ArrayList<Json>(names.size());
+            var present = new CheckedList<String>(names.size());
+            var values = new CheckedList<Json>(names.size());
             for (int i = 0; i < row.fields().length; i++) {
                 if (!row.isDropped(i)) {
                     present.add(names.get(i));

@@ -2,9 +2,9 @@ package dev.mainstay.sql.function.number;
 
 import static dev.mainstay.sql.function.Arguments.int8;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.PgSnapshot;
-import java.util.ArrayList;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class Snapshots {
                 .rows(
                         "pg_snapshot_xip",
                         (_, a) ->
-                                new ArrayList<@Nullable Object>(snapshot(a[0]).running())
+                                new CheckedList<@Nullable Object>(snapshot(a[0]).running())
                                         .iterator())
                 .two("pg_visible_in_snapshot", (_, a, b) -> snapshot(b).isVisible(int8(a)));
     }

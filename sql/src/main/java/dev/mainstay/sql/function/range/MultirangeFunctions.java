@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.range;
 
 import static dev.mainstay.sql.function.Arguments.array;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
@@ -11,7 +12,6 @@ import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgMultirange;
 import dev.mainstay.sql.type.PgRange;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,8 @@ final class MultirangeFunctions {
                 .rows(
                         "multirange_unnest",
                         (_, a) ->
-                                new ArrayList<@Nullable Object>(Parts.of(a[0]).ranges()).iterator())
+                                new CheckedList<@Nullable Object>(Parts.of(a[0]).ranges())
+                                        .iterator())
                 .aggregate(RANGE_AGG, Union::new)
                 .aggregate(RANGE_AGG_OF_MULTIRANGES, Union::new);
         for (var source :
@@ -63,7 +64,7 @@ final class MultirangeFunctions {
     }
 
     private static List<PgRange> ranges(PgArray array) {
-        var ranges = new ArrayList<PgRange>();
+        var ranges = new CheckedList<PgRange>();
         for (var element : array.elements()) {
             if (element == null) {
                 throw new SqlException(
@@ -76,7 +77,7 @@ final class MultirangeFunctions {
     }
 
     private static PgMultirange union(Call call, @Nullable Object a, @Nullable Object b) {
-        var parts = new ArrayList<>(Parts.of(a).ranges());
+        var parts = new CheckedList<>(Parts.of(a).ranges());
         parts.addAll(Parts.of(b).ranges());
         return make(call, parts);
     }
@@ -93,7 +94,7 @@ final class MultirangeFunctions {
     private static final class Union implements Aggregate.State {
 
         private final Call call;
-        private final List<PgRange> parts = new ArrayList<>();
+        private final List<PgRange> parts = new CheckedList<>();
         private boolean isNothing = true;
 
         Union(Call call) {

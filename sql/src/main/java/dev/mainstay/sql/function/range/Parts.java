@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.range;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.PgMultirange;
 import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgRange.Bound;
 import dev.mainstay.sql.type.RangeOrder;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,7 @@ record Parts(List<PgRange> ranges) {
     }
 
     List<PgRange> intersection(RangeOrder order, Parts others) {
-        var found = new ArrayList<PgRange>();
+        var found = new CheckedList<PgRange>();
         for (var a : ranges) {
             for (var b : others.ranges) {
                 found.add(order.intersection(a, b));
@@ -74,7 +74,7 @@ record Parts(List<PgRange> ranges) {
     List<PgRange> without(RangeOrder order, Parts others) {
         var rest = ranges;
         for (var part : others.ranges) {
-            var next = new ArrayList<PgRange>();
+            var next = new CheckedList<PgRange>();
             for (var range : rest) {
                 next.add(order.before(range, part));
                 next.add(order.behind(range, part));

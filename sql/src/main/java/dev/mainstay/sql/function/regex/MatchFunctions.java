@@ -3,13 +3,13 @@ package dev.mainstay.sql.function.regex;
 import static dev.mainstay.sql.function.Arguments.int4;
 import static dev.mainstay.sql.function.Arguments.text;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +58,10 @@ final class MatchFunctions {
         var regex = Regex.of(pattern, options);
         var text = new Characters(source);
         var matches = regex.in(text);
-        var found = new ArrayList<@Nullable Object>();
+        var found = new CheckedList<@Nullable Object>();
         for (int from = 0; from <= text.length() && matches.find(from); ) {
             int[] places = matches.places();
-            var groups = new ArrayList<@Nullable Object>();
+            var groups = new CheckedList<@Nullable Object>();
             for (int i = Math.min(regex.groupCount(), 1); i <= regex.groupCount(); i++) {
                 groups.add(matches.group(places, i));
             }
@@ -97,7 +97,7 @@ final class MatchFunctions {
     private static List<@Nullable Object> split(String source, String pattern, Options options) {
         var text = new Characters(source);
         var matches = Regex.of(pattern, options).in(text);
-        var parts = new ArrayList<@Nullable Object>();
+        var parts = new CheckedList<@Nullable Object>();
         int start = 0;
         int lastEnd = 0;
         for (int from = 0; from <= text.length() && matches.find(from); ) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.regex;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.regex.Re.Preference;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Makes [Piece]s of an expression. Neighbours without groups stay together as one piece, as long
@@ -20,7 +20,7 @@ record PieceBuilder(boolean isAnyCase) {
             case Re _ when !re.hasParts() -> PLAIN;
             case Re.Group(int number, var part) -> {
                 var piece = build(part);
-                var groups = new ArrayList<>(piece.groups());
+                var groups = new CheckedList<>(piece.groups());
                 groups.add(number);
                 yield new Piece.Group(number, piece, groups);
             }
@@ -43,7 +43,7 @@ record PieceBuilder(boolean isAnyCase) {
 
     private Piece sequence(List<Re> parts) {
         int end = 0;
-        var together = new ArrayList<Re>();
+        var together = new CheckedList<Re>();
         while (end < parts.size() && !parts.get(end).hasParts()) {
             together.add(parts.get(end));
             if (together.size() > 1 && new Re.Sequence(together).isMixed()) {

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.function.regex;
 
-import java.util.ArrayList;
+import dev.mainstay.sql.error.CheckedList;
 import java.util.List;
 
 /// An expression as a nondeterministic automaton: instructions that lead to others. Read forwards
@@ -26,7 +26,7 @@ final class Program {
         record End() implements Step {}
     }
 
-    private final List<Step> building = new ArrayList<>();
+    private final List<Step> building = new CheckedList<>();
     private final boolean isBackward;
     private boolean hasLooks;
 

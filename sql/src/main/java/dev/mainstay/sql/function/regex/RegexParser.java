@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.regex;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.regex.Re.Edge;
 import dev.mainstay.sql.function.regex.Re.Preference;
 import dev.mainstay.sql.type.Ascii;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class RegexParser {
     private int lookDepth;
 
     /// The groups by their numbers, from 1; null while a group is still open.
-    private final List<@Nullable Re> groups = new ArrayList<>();
+    private final List<@Nullable Re> groups = new CheckedList<>();
 
     RegexParser(String pattern, Options options) {
         this.pattern = pattern;
@@ -85,7 +85,7 @@ final class RegexParser {
     }
 
     private Re literal() {
-        var parts = new ArrayList<Re>();
+        var parts = new CheckedList<Re>();
         while (at < pattern.length()) {
             parts.add(character(next()));
         }
@@ -116,7 +116,7 @@ final class RegexParser {
         if (++depth > MAX_DEPTH) {
             throw RegexErrors.tooComplex();
         }
-        var branches = new ArrayList<Re>();
+        var branches = new CheckedList<Re>();
         do {
             branches.add(branch(isOutside));
         } while (skip("|"));
@@ -125,7 +125,7 @@ final class RegexParser {
     }
 
     private Re branch(boolean isOutside) {
-        var parts = new ArrayList<Re>();
+        var parts = new CheckedList<Re>();
         while (true) {
             skipBlanks();
             if (at == pattern.length() || sees("|") || sees(")")) {

@@ -3,13 +3,13 @@ package dev.mainstay.sql.function.text;
 import static dev.mainstay.sql.function.Arguments.array;
 import static dev.mainstay.sql.function.Arguments.text;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.function.Call;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ public final class JoinFunctions {
             var array = (PgArray) values[first];
             return array == null ? null : join(call, array, separator, null);
         }
-        var parts = new ArrayList<String>(values.length);
+        var parts = new CheckedList<String>(values.length);
         long length = 0;
         for (int i = first; i < values.length; i++) {
             var value = values[i];
@@ -94,7 +94,7 @@ public final class JoinFunctions {
     /// A null delimiter splits into characters; fields equal to the third argument are NULL.
     private static List<@Nullable Object> split(@Nullable Object[] arguments) {
         var text = (String) arguments[0];
-        var parts = new ArrayList<@Nullable Object>();
+        var parts = new CheckedList<@Nullable Object>();
         if (text == null || text.isEmpty()) {
             return parts;
         }

@@ -4,6 +4,7 @@ import static dev.mainstay.sql.function.Arguments.int4;
 import static dev.mainstay.sql.function.Arguments.int8;
 import static dev.mainstay.sql.function.Arguments.text;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.Texts;
@@ -128,9 +129,11 @@ public final class TextFunctions {
     /// Each character of `from` becomes the one at its place in `to`, or goes.
     private static String translate(String text, String from, String to) {
         var result = new StringBuilder(text.length());
+        Room.check((long) from.length() + to.length());
         int[] source = from.codePoints().toArray();
         int[] target = to.codePoints().toArray();
         for (int i = 0; i < text.length(); ) {
+            Interrupts.check();
             int c = text.codePointAt(i);
             i += Character.charCount(c);
             int at = 0;

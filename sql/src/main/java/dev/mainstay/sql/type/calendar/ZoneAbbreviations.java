@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.calendar;
 
-import java.util.ArrayList;
+import dev.mainstay.sql.error.CheckedList;
 import java.util.List;
 
 /// What a zone's offsets have been called. An offset without an entry is its own name, as `+03`.
@@ -11,7 +11,7 @@ record ZoneAbbreviations(List<Entry> entries) {
 
     /// Reads `-18000=EST -14400=EDT -14400=EWT@-880218000`.
     static ZoneAbbreviations parse(String text) {
-        var entries = new ArrayList<Entry>();
+        var entries = new CheckedList<Entry>();
         for (var part : text.split(" ", -1)) {
             if (part.isEmpty()) {
                 continue;

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.type.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.json.JsonLexer.Token;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Reads a JSON text and lets a [Builder] make something of it.
@@ -89,8 +89,8 @@ public final class JsonParser<T> {
 
     private T object(int start) {
         enter();
-        var keys = new ArrayList<String>();
-        var values = new ArrayList<T>();
+        var keys = new CheckedList<String>();
+        var values = new CheckedList<T>();
         if (lexer.token() != Token.OBJECT_END) {
             if (lexer.token() != Token.STRING) {
                 throw lexer.unexpected("string or \"}\"");
@@ -123,7 +123,7 @@ public final class JsonParser<T> {
 
     private T array(int start) {
         enter();
-        var elements = new ArrayList<T>();
+        var elements = new CheckedList<T>();
         if (lexer.token() != Token.ARRAY_END) {
             elements.add(value());
             while (lexer.token() == Token.COMMA) {

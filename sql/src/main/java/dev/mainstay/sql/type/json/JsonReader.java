@@ -1,12 +1,12 @@
 package dev.mainstay.sql.type.json;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Makes jsonb values of texts.
@@ -38,13 +38,13 @@ public final class JsonReader implements JsonParser.Builder<Json> {
         if (isSorted(keys)) {
             return new Json.Members(keys.toArray(String[]::new), values.toArray(Json[]::new));
         }
-        var order = new ArrayList<Integer>(keys.size());
+        var order = new CheckedList<Integer>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             order.add(i);
         }
         order.sort((a, b) -> Json.compareKeys(keys.get(a), keys.get(b)));
-        var names = new ArrayList<String>(keys.size());
-        var found = new ArrayList<Json>(keys.size());
+        var names = new CheckedList<String>(keys.size());
+        var found = new CheckedList<Json>(keys.size());
         for (int index : order) {
             var key = keys.get(index);
             if (!names.isEmpty() && names.getLast().equals(key)) {

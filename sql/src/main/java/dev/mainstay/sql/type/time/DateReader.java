@@ -3,9 +3,9 @@ package dev.mainstay.sql.type.time;
 import static dev.mainstay.sql.type.time.TextFields.isDigit;
 import static dev.mainstay.sql.type.time.TextFields.isLetter;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.type.Formats.DateOrder;
 import dev.mainstay.sql.type.calendar.Julian;
-import java.util.ArrayList;
 
 /// Finds out which number of a date or a time means what. A number's place, its length and what is
 /// known already decide.
@@ -84,7 +84,7 @@ final class DateReader {
 
     /// Runs of digits or of letters; the character after a run is lost.
     private static String[] pieces(String text) {
-        var pieces = new ArrayList<String>(3);
+        var pieces = new CheckedList<String>(3);
         int at = 0;
         while (at < text.length()) {
             while (at < text.length() && !isDigit(text.charAt(at)) && !isLetter(text.charAt(at))) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json.path;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.format.StandardDateTime;
 import dev.mainstay.sql.type.Json;
 
@@ -11,6 +12,7 @@ sealed interface Item {
     record Moment(StandardDateTime moment) implements Item {}
 
     static Item of(Json json) {
+        Interrupts.check();
         return new Value(json);
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.function.json.path;
 
 import static dev.mainstay.sql.function.Arguments.bool;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
@@ -12,7 +13,6 @@ import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.json.path.JsonPath;
 import dev.mainstay.sql.type.time.IsoText;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +109,7 @@ public final class PathFunctions {
     }
 
     private static List<Json> query(Question question) {
-        var found = new ArrayList<Json>();
+        var found = new CheckedList<Json>();
         try {
             collect(question, question.run(), found);
         } catch (SqlException e) {

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.function.json.path;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.format.StandardDateTime;
@@ -13,7 +14,6 @@ import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.json.path.JsonPath.DateTime;
 import dev.mainstay.sql.type.json.path.JsonPath.Method;
 import java.math.RoundingMode;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -31,7 +31,7 @@ final class PathMethods {
 
     private static List<String> templates() {
         var times = new String[] {"HH24:MI:SS.US", "HH24:MI:SS"};
-        var all = new ArrayList<String>();
+        var all = new CheckedList<String>();
         all.add("yyyy-mm-dd");
         for (var date : new String[] {"", "yyyy-mm-dd ", "yyyy-mm-dd\"T\""}) {
             for (var zone : new String[] {"TZH:TZM", "TZH", ""}) {

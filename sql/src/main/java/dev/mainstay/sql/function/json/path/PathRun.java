@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function.json.path;
 
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Call;
@@ -8,7 +10,6 @@ import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.json.path.JsonPath;
 import dev.mainstay.sql.type.json.path.JsonPath.*;
 import java.math.RoundingMode;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -152,7 +153,7 @@ final class PathRun {
 
     /// All items; with `unwraps` the elements of those that are arrays, in lax mode.
     List<Item> collect(Node node, Item context, boolean unwraps) {
-        var items = new ArrayList<Item>();
+        var items = new CheckedList<Item>();
         eval(
                 node,
                 context,
@@ -211,6 +212,7 @@ final class PathRun {
 
     /// @param unwraps whether a step that wants no array may take its elements instead
     boolean follow(List<Step> steps, int index, Item item, boolean unwraps, Sink sink) {
+        Interrupts.check();
         if (index == steps.size()) {
             return sink.add(item);
         }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.type.json.path;
 
+import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Codec;
@@ -11,7 +12,6 @@ import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.json.JsonErrors;
 import dev.mainstay.sql.type.json.path.JsonPath.*;
 import dev.mainstay.sql.type.json.path.PathLexer.Kind;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -225,7 +225,7 @@ final class PathParser {
             return new Not(predicate(primary()));
         }
         var head = primary();
-        var steps = new ArrayList<Step>();
+        var steps = new CheckedList<Step>();
         for (var step = step(); step != null; step = step()) {
             steps.add(step);
         }
@@ -394,7 +394,7 @@ final class PathParser {
             return Every.ELEMENT;
         }
         subscripts++;
-        var ranges = new ArrayList<Range>();
+        var ranges = new CheckedList<Range>();
         do {
             if (!ranges.isEmpty()) {
                 lexer.next();
