@@ -79,6 +79,9 @@ final class QueryReferences {
                 part -> {
                     switch (part) {
                         case Expr.Var column -> column(column);
+                        // The text has the name of the field, which a rename must find.
+                        case Expr.Field field when isUsers(field.row().type()) ->
+                                add(BuiltIn.CLASS_TYPE, field.row().type(), 0);
                         case Expr.SubLink subLink -> visit(subLink.query());
                         case Expr.Const constant
                                 when constant.type() == Oids.REGCLASS
