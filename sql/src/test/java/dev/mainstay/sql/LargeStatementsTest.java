@@ -89,6 +89,21 @@ class LargeStatementsTest {
     }
 
     @Test
+    @Tag("long")
+    void builtInThatFillsTheHeap_getsAnError_andTheSessionGoesOn() {
+        var texts = "array_fill('a'::text, array[1000000])";
+        var statements =
+                List.of(
+                        "select from jsonb_to_record(jsonb_build_object('a', %s)) x(a char(100000)[])"
+                                .formatted(texts),
+                        "select array_send(array_fill(repeat('x', 100000), array[1000000]))");
+        for (var statement : statements) {
+            assertThat(ask(statement)).as(statement).startsWith("! 53200");
+            assertThat(ask("select 1")).startsWith("1\n");
+        }
+    }
+
+    @Test
     void notifyAndListen_areUndoneWithTheirSavepoint() {
         ask("listen c");
         ask("begin; notify c, 'a'; savepoint s; notify c, 'a'; notify c, 'b'; unlisten c");

@@ -1,7 +1,10 @@
 package dev.mainstay.sql.analyze;
 
+import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.type.Likeness;
+import java.util.List;
 
 /// Expressions without the places where they were written: to compare them, and for those that do
 /// not stand in the statement's text.
@@ -16,7 +19,38 @@ final class Unplaced {
                     && x.attribute() == y.attribute()
                     && x.levelsUp() == y.levelsUp();
         }
-        return a.getClass() == b.getClass() && of(a).equals(of(SameQueries.adopted(b, a)));
+        return mayBeEqual(a, b) && of(a).equals(of(SameQueries.adopted(b, a)));
+    }
+
+    /// Tells most different expressions apart without copying them: each item of ORDER BY and GROUP
+    /// BY is compared with the whole select list.
+    private static boolean mayBeEqual(Expr a, Expr b) {
+        if (a instanceof Expr.Const x && b instanceof Expr.Const y) {
+            return x.type() == y.type() && Likeness.isSame(x.value(), y.value());
+        }
+        if (a instanceof Expr.Var x && b instanceof Expr.Var y) {
+            return areEqual(x, y);
+        }
+        if (a instanceof Expr.OperatorCall x && b instanceof Expr.OperatorCall y) {
+            return x.operator() == y.operator() && mayBeEqual(x.arguments(), y.arguments());
+        }
+        if (a instanceof Expr.FunctionCall x && b instanceof Expr.FunctionCall y) {
+            return x.function() == y.function() && mayBeEqual(x.arguments(), y.arguments());
+        }
+        return a.getClass() == b.getClass();
+    }
+
+    private static boolean mayBeEqual(List<Expr> a, List<Expr> b) {
+        if (a.size() != b.size()) {
+            return false;
+        }
+        Interrupts.check();
+        for (int i = 0; i < a.size(); i++) {
+            if (!mayBeEqual(a.get(i), b.get(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// What was written, where the expression was converted without being asked to.

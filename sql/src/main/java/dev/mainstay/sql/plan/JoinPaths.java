@@ -9,6 +9,10 @@ import java.util.List;
 /// Finds the ways to join two relations: loops, and hash tables on either side.
 final class JoinPaths {
 
+    /// With more tables, a join is not parameterized by other tables' rows if it can run without
+    /// them: the number of such paths grows with a high power of the number of tables.
+    private static final int PARAMETERIZED_TABLES_MAX = 16;
+
     /// Where rows are expected to be fewer than that, nobody should count on it.
     private static final double FEWEST = 30;
 
@@ -203,7 +207,12 @@ final class JoinPaths {
     }
 
     /// Whether a join that still needs other tables' rows can be of use.
-    private static boolean isSensible(Task task, Path left, Path right, long needs) {
+    private boolean isSensible(Task task, Path left, Path right, long needs) {
+        if (needs != 0
+                && Long.bitCount(graph.tables) > PARAMETERIZED_TABLES_MAX
+                && task.result().cheapest() != null) {
+            return false;
+        }
         return needs == 0
                 || Bits.contains(task.sources(), needs)
                 || Bits.meet(right.needs(), left.tables())
