@@ -195,7 +195,9 @@ final class ScheduleComparison {
                             || statement.matches(".* (if not exists|or replace) .*"))) {
                 return Optional.of(Accepted.DUPLICATE_NAME);
             }
-            if (other.isWaiting() && DDL.matcher(statement).lookingAt() && hasSentObjectDdl) {
+            if ((other.isWaiting() || other.isError("40P01"))
+                    && DDL.matcher(statement).lookingAt()
+                    && hasSentObjectDdl) {
                 return Optional.of(Accepted.STRICTER_OBJECT_LOCK);
             }
             // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.
