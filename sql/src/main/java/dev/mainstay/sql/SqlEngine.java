@@ -199,6 +199,12 @@ public final class SqlEngine implements Engine {
                     Proofs.needed(statement, query, plan, catalog),
                     System.nanoTime());
         } catch (SqlException e) {
+            // An interrupt says nothing about the statement, so it must not be cached as its plan.
+            if (e.state() == SqlState.OUT_OF_MEMORY
+                    || e.state() == SqlState.QUERY_CANCELED
+                    || e.state() == SqlState.ADMIN_SHUTDOWN) {
+                throw e;
+            }
             // As 1/0: PostgreSQL finds it when the statement is bound.
             return PlannedStatement.failed(
                     query.command, e, analyzer.parameterTypes(), columns, catalog.epoch());

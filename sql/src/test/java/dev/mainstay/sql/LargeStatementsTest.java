@@ -21,7 +21,7 @@ class LargeStatementsTest {
 
     private final Database database = MemoryReplica.database();
     private final Sessions sessions =
-            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 1);
+            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 2);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
 
@@ -100,6 +100,19 @@ class LargeStatementsTest {
         for (var statement : statements) {
             assertThat(ask(statement)).as(statement).startsWith("! 53200");
             assertThat(ask("select 1")).startsWith("1\n");
+        }
+    }
+
+    @Test
+    void timeoutWhilePlanning_doesNotFailTheNextRun() {
+        // The planner folds these constants, which usually takes longer than the timeout.
+        var statement = "select length(md5(md5(repeat('x', 9000000)) || repeat('y', 9000000)))";
+        ask("set statement_timeout = 10");
+        ask(statement);
+        ask(statement);
+
+        try (var other = sessions.open(new Login("postgres", true, "postgres"), client)) {
+            assertThat(client.ask(other, statement)).startsWith("32\n");
         }
     }
 
