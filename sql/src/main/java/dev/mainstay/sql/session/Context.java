@@ -343,7 +343,7 @@ final class Context {
             return;
         }
         if (!block.hasSavepoints()) {
-            portals.rollback();
+            portals.fail();
         }
         block.fail();
     }

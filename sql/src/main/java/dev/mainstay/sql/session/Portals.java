@@ -3,9 +3,11 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.session.Backend;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,9 @@ final class Portals {
 
     private final Map<String, Portal> byName = new LinkedHashMap<>();
     private long made;
+
+    /// The portals that an error has closed. Their names stay until the failed block ends.
+    private final Set<String> failed = new HashSet<>();
 
     /// How many were ever made.
     long made() {
@@ -52,6 +57,7 @@ final class Portals {
     }
 
     void remove(String name) {
+        failed.remove(name);
         var portal = byName.remove(name);
         if (portal != null) {
             portal.close();
@@ -64,6 +70,7 @@ final class Portals {
 
     /// The transaction commits: only cursors WITH HOLD stay, with all their rows.
     void commit() {
+        failed.clear();
         if (!byName.isEmpty()) {
             for (var portal : byName.values()) {
                 if (portal.options.isHold()) {
@@ -76,9 +83,21 @@ final class Portals {
 
     /// The transaction is undone: only cursors of earlier ones stay.
     void rollback() {
+        failed.clear();
         if (!byName.isEmpty()) {
             removeIf(portal -> !portal.isHeld() && !portal.isBusy);
         }
+    }
+
+    /// As [#rollback], for a block that has failed and waits for its end.
+    void fail() {
+        var names = Set.copyOf(byName.keySet());
+        rollback();
+        failed.addAll(names);
+    }
+
+    boolean hasFailed(String name) {
+        return failed.contains(name);
     }
 
     /// See [Portal#expire]. False if one that was made after `untilMicros` still reads: then those

@@ -182,8 +182,7 @@ public final class Session implements AutoCloseable {
 
     /// @param max how many rows, 0 for all
     public void execute(String name, long max) {
-        if (context.portals.find(name) == null) {
-            // The error that failed the block has closed its portals.
+        if (context.portals.hasFailed(name)) {
             checkNotFailed(context, null);
         }
         var portal = context.portals.get(name, "portal");
