@@ -117,4 +117,10 @@ record PlannedStatement(
     public long catalogEpoch() {
         return plan.catalogEpoch();
     }
+
+    @Override
+    public boolean isQueryOf(int relation) {
+        return accesses.stream().anyMatch(access -> access.relation() == relation)
+                && accesses.stream().noneMatch(access -> access.purpose() == Access.Purpose.WRITE);
+    }
 }

@@ -330,20 +330,22 @@ final class Ddl {
         locks.lock(relation, mode);
     }
 
-    /// 55006 if this transaction still writes or checks rows by the table as it is.
+    /// 55006 if this transaction still reads, writes or checks rows by the table as it is.
     void checkUnused(Relation table, String command) {
         var transaction = context.transaction();
-        boolean isWritten = transaction.tables().isBeingWritten(table.oid());
+        boolean isActive =
+                transaction.tables().isBeingWritten(table.oid())
+                        || (!command.equals(DROP_INDEX) && backend().hasCursorOn(table.oid()));
         boolean isPending =
                 !command.equals(DROP_INDEX) && transaction.deferred().isPendingFor(table.oid());
-        if (isWritten || isPending) {
+        if (isActive || isPending) {
             throw new SqlException(
                     SqlState.OBJECT_IN_USE,
                     "cannot %s \"%s\" because it %s"
                             .formatted(
                                     command,
                                     table.name(),
-                                    isWritten
+                                    isActive
                                             ? "is being used by active queries in this session"
                                             : "has pending trigger events"));
         }

@@ -110,7 +110,7 @@ final class ObjectLocks {
         };
     }
 
-    private void lockShared(CatalogObject needed) {
+    void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
             transaction.lockTable(
                     relation.oid(), relation.key().bytes(), TableLock.ACCESS_SHARE, Wait.BLOCK);

@@ -9,6 +9,7 @@ import dev.mainstay.sql.ast.TableStmt.RefreshMatViewStmt;
 import dev.mainstay.sql.ast.TableStmt.ViewCheckOption;
 import dev.mainstay.sql.ast.TableStmt.ViewStmt;
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.system.Storage;
@@ -40,6 +41,16 @@ final class Views {
 
     void create(ViewStmt statement) {
         var query = analyze(statement.query());
+        // As in PostgreSQL, the view waits for its tables before it looks at its own name.
+        for (var reference : QueryReferences.of(query)) {
+            var table =
+                    reference.catalog() == BuiltIn.CLASS_RELATION && reference.column() == 0
+                            ? ddl.editor.original().relation(reference.object())
+                            : null;
+            if (table != null && table.oid() >= CatalogKeys.FIRST_OID) {
+                ddl.locks.lockShared(table);
+            }
+        }
         checkNoWritingCte(query, "views must not contain");
         var columns = columns(query, statement.aliases(), "view");
         var name = statement.view();

@@ -112,6 +112,10 @@ public interface Engine {
 
         boolean givesRows();
 
+        /// Whether it reads the relation and writes nothing, so that it runs as its rows are
+        /// fetched.
+        boolean isQueryOf(int relation);
+
         /// Whether it neither writes nor locks, but for temporary tables.
         boolean isReadOnly();
 

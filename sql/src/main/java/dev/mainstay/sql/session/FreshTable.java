@@ -28,6 +28,7 @@ final class FreshTable {
                         && context.transaction().isolation() == Isolation.READ_COMMITTED
                         && table.triggers().stream().noneMatch(on -> on.events().indexOf('t') >= 0)
                         && !context.transaction().deferred().isPendingFor(table.oid())
+                        && !context.state.hasCursorOn(table.oid())
                         && context.view().referencing(table.oid()).isEmpty()
                         && context.transaction()
                                 .lockTable(

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.session.Backend;
@@ -94,6 +95,26 @@ final class Portals {
         var names = Set.copyOf(byName.keySet());
         rollback();
         failed.addAll(names);
+    }
+
+    /// Whether a query that has begun and is not closed uses the relation. The unnamed portal
+    /// counts only while it is suspended, since the client's next statement replaces it.
+    boolean isAnyReading(int relation) {
+        for (var portal : byName.values()) {
+            var plan = portal.compiled.prepared();
+            boolean isOpen =
+                    portal.name.isEmpty()
+                            ? portal.isReading()
+                            : portal.running() != null && !portal.isHeld();
+            // The portal of DECLARE or EXPLAIN itself has the plan too, but does not run it.
+            boolean isQuery =
+                    portal.snapshot != null
+                            || portal.compiled.source().statement() instanceof SelectStmt;
+            if (isOpen && isQuery && !portal.isBusy && plan != null && plan.isQueryOf(relation)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasFailed(String name) {

@@ -438,4 +438,9 @@ final class SessionState implements Backend, Settings.Session {
         }
         return role;
     }
+
+    @Override
+    public boolean hasCursorOn(int relation) {
+        return context.portals.isAnyReading(relation);
+    }
 }

@@ -44,6 +44,9 @@ public interface Backend {
     /// @param what as `create temporary table`
     void checkNotRestricted(String what);
 
+    /// Whether an open cursor or portal of this session reads the relation.
+    boolean hasCursorOn(int relation);
+
     /// Whether it can only read because another node leads.
     boolean isStandby();
 
