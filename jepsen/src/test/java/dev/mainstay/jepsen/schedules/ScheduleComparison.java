@@ -183,9 +183,11 @@ final class ScheduleComparison {
             if (history.mayFailSerialization(session) && other.isError("40001")) {
                 return Optional.of(Accepted.STRICTER_SERIALIZABLE);
             }
-            if (other.isError("40001")
-                    && other.message().contains("was freed")
-                    && history.overlapsCommit(session)) {
+            var isOfFreedKey =
+                    other.message().contains("was freed")
+                            || (other.message().contains("concurrent delete")
+                                    && latestStep(session).text().contains("on conflict"));
+            if (other.isError("40001") && isOfFreedKey && history.overlapsCommit(session)) {
                 return Optional.of(Accepted.STRICTER_REUSE_OF_KEY);
             }
             var statement = latestStep(session).text();
