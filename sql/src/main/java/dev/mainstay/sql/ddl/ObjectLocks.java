@@ -1,7 +1,9 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
@@ -9,6 +11,7 @@ import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
@@ -110,12 +113,27 @@ final class ObjectLocks {
         };
     }
 
-    void lockShared(CatalogObject needed) {
+    private void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
             transaction.lockTable(
                     relation.oid(), relation.key().bytes(), TableLock.ACCESS_SHARE, Wait.BLOCK);
         }
         editor.lock(needed, Strength.KEY_SHARE);
+    }
+
+    /// As in PostgreSQL, a new view or table waits for the tables of its query before it claims its
+    /// own name.
+    void lockSources(Query query) {
+        for (var reference : QueryReferences.of(query)) {
+            int oid = reference.object();
+            if (reference.catalog() == BuiltIn.CLASS_RELATION
+                    && Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0) {
+                var _ = transaction.tables().lockForReading(oid, CatalogKeys.relation(oid).bytes());
+            }
+        }
+        if (transaction.tables().renewView()) {
+            throw new CatalogChangedException();
+        }
     }
 
     void beforeDrop(CatalogObject object) {

@@ -9,7 +9,6 @@ import dev.mainstay.sql.ast.TableStmt.RefreshMatViewStmt;
 import dev.mainstay.sql.ast.TableStmt.ViewCheckOption;
 import dev.mainstay.sql.ast.TableStmt.ViewStmt;
 import dev.mainstay.sql.catalog.BuiltIn;
-import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.system.Storage;
@@ -41,16 +40,7 @@ final class Views {
 
     void create(ViewStmt statement) {
         var query = analyze(statement.query());
-        // As in PostgreSQL, the view waits for its tables before it looks at its own name.
-        for (var reference : QueryReferences.of(query)) {
-            var table =
-                    reference.catalog() == BuiltIn.CLASS_RELATION && reference.column() == 0
-                            ? ddl.editor.original().relation(reference.object())
-                            : null;
-            if (table != null && table.oid() >= CatalogKeys.FIRST_OID) {
-                ddl.locks.lockShared(table);
-            }
-        }
+        ddl.locks.lockSources(query);
         checkNoWritingCte(query, "views must not contain");
         var columns = columns(query, statement.aliases(), "view");
         var name = statement.view();
@@ -223,13 +213,14 @@ final class Views {
         if (!(statement.query() instanceof PreparableStmt select)) {
             throw SqlException.unsupported("CREATE TABLE AS EXECUTE");
         }
+        var query = analyze(select);
+        ddl.locks.lockSources(query);
         var into = statement.into();
         var name = into.rel();
         int namespace = ddl.creationNamespace(name);
         if (new NewRelations(ddl).exists(namespace, name.relname(), statement.ifNotExists())) {
             return -1;
         }
-        var query = analyze(select);
         if (statement.objtype() == ObjectType.MATVIEW) {
             checkNoWritingCte(query, "materialized views must not use");
         }
