@@ -118,7 +118,7 @@ final class Portals {
     }
 
     boolean hasFailed(String name) {
-        return failed.contains(name);
+        return failed.contains(name) && !byName.containsKey(name);
     }
 
     /// See [Portal#expire]. False if one that was made after `untilMicros` still reads: then those
