@@ -180,10 +180,21 @@ final class ThreeMembers implements AutoCloseable {
         var able = running().stream().filter(m -> m.lastWords().isEmpty()).toList();
         Await.until("all members at one index", () -> areEqual(able));
         for (var member : able) {
-            var store = member.store();
-            assertThat(store.recomputeDigest().state()).isEqualTo(store.digest().state());
+            Await.until("no write between two digests", () -> isDigestOfStoredState(member));
             assertThat(member.loop().failures()).isEmpty();
         }
+    }
+
+    /// Fails if the kept digest is not that of the stored rows. Returns false if the two cannot be
+    /// compared, because a write that the test did not wait for was applied between them.
+    private static boolean isDigestOfStoredState(LiveMember member) {
+        var computed = member.store().recomputeDigest();
+        var kept = member.store().digest();
+        if (computed.index() != kept.index()) {
+            return false;
+        }
+        assertThat(computed.state()).as("the digest of the stored rows").isEqualTo(kept.state());
+        return true;
     }
 
     private static boolean areEqual(List<LiveMember> members) {
