@@ -42,8 +42,12 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
         this.env = env;
     }
 
+    private AnalyzerContext context() {
+        return new AnalyzerContext(env.catalog(), env.formats());
+    }
+
     private Analyzer analyzer() {
-        return new Analyzer(new AnalyzerContext(env.catalog(), env.formats()));
+        return new Analyzer(context());
     }
 
     private Expr read(String sql, @Nullable Relation relation) {
@@ -136,7 +140,8 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
         var queries = new ArrayList<Query>();
         for (var statement : Parser.parse(source)) {
             var context = new AnalyzerContext(env.catalog(), env.formats(), routine.inputTypes());
-            queries.add(new Analyzer(context).analyze((PreparableStmt) statement.stmt()));
+            queries.add(
+                    Analyzer.forDefinitions(context).analyze((PreparableStmt) statement.stmt()));
         }
         return queries;
     }
@@ -151,7 +156,7 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
 
     @Override
     public String view(Relation view, boolean isPretty) {
-        var query = analyzer().readView(view);
+        var query = Analyzer.forDefinitions(context()).readView(view);
         var names = view.columns().stream().map(Relation.Column::name).toList();
         return deparser(isPretty).query(query, List.copyOf(names));
     }

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.query.Expr;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,29 @@ final class Analysis {
     /// What CALL calls; all other calls mean functions.
     @Nullable FuncCall procedureCall;
 
-    Analysis(AnalyzerContext context, List<Integer> searchPath, Parameters parameters) {
+    /// Whether a view in FROM is replaced by its query; see [Analyzer#forDefinitions].
+    final boolean expandsViews;
+
+    /// The views whose definitions enclose the analyzed text, from the outside in.
+    final List<Integer> enclosingViews;
+
+    Analysis(AnalyzerContext context, boolean expandsViews) {
+        this(
+                context,
+                context.catalog().searchPath(),
+                Parameters.of(context),
+                expandsViews,
+                List.of());
+    }
+
+    private Analysis(
+            AnalyzerContext context,
+            List<Integer> searchPath,
+            Parameters parameters,
+            boolean expandsViews,
+            List<Integer> enclosingViews) {
+        this.expandsViews = expandsViews;
+        this.enclosingViews = enclosingViews;
         this.context = context;
         this.catalog = context.catalog();
         this.searchPath = searchPath;
@@ -44,8 +67,19 @@ final class Analysis {
 
     /// For the text of views and defaults, whose names are qualified.
     Analysis ofStoredText() {
+        return ofStoredText(enclosingViews);
+    }
+
+    /// For the definition of the view with this oid.
+    Analysis ofView(int view) {
+        var views = new ArrayList<>(enclosingViews);
+        views.add(view);
+        return ofStoredText(views);
+    }
+
+    private Analysis ofStoredText(List<Integer> views) {
         var plain = new AnalyzerContext(catalog, context.formats());
-        return new Analysis(plain, STORED_PATH, Parameters.none());
+        return new Analysis(plain, STORED_PATH, Parameters.none(), expandsViews, views);
     }
 
     private static final List<Integer> STORED_PATH = List.of(11);

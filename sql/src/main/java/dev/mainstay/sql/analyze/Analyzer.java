@@ -23,8 +23,18 @@ public final class Analyzer {
     private List<Integer> parameterTypes = List.of();
 
     public Analyzer(AnalyzerContext context) {
-        this.analysis =
-                new Analysis(context, context.catalog().searchPath(), Parameters.of(context));
+        this(context, true);
+    }
+
+    private Analyzer(AnalyzerContext context, boolean expandsViews) {
+        this.analysis = new Analysis(context, expandsViews);
+    }
+
+    /// For queries that are stored or shown, and never planned. The views that they name are not
+    /// expanded, as in PostgreSQL before the rewriter, so views in a cycle can be dumped and
+    /// changed.
+    public static Analyzer forDefinitions(AnalyzerContext context) {
+        return new Analyzer(context, false);
     }
 
     public Query analyze(PreparableStmt statement) {

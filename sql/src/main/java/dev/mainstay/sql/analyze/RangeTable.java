@@ -74,7 +74,7 @@ final class RangeTable {
     }
 
     static NamespaceItem view(Scope scope, Relation view, @Nullable Alias alias) {
-        var query = Views.open(scope.analysis, view);
+        var query = Views.inFrom(scope.analysis, view);
         var names = new ArrayList<String>();
         var types = new ArrayList<Integer>();
         var typmods = new ArrayList<Integer>();

@@ -93,7 +93,7 @@ final class Rewording {
     }
 
     private Analyzer analyzer() {
-        return new Analyzer(ddl.analyzer());
+        return Analyzer.forDefinitions(ddl.analyzer());
     }
 
     private Texts read(Relation relation) {

@@ -84,7 +84,7 @@ final class StandardBody {
                         ddl.context.env().formats(),
                         routine.inputTypes(),
                         Functions.parameters(routine, ddl.view()));
-        var query = new Analyzer(context).analyze(select);
+        var query = Analyzer.forDefinitions(context).analyze(select);
         references.addAll(QueryReferences.of(query));
         return query;
     }

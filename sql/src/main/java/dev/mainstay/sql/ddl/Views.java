@@ -34,12 +34,14 @@ final class Views {
         this.ddl = ddl;
     }
 
-    private Query analyze(PreparableStmt statement) {
-        return new Analyzer(ddl.analyzer()).analyze(statement);
+    private Query analyze(PreparableStmt statement, boolean isRun) {
+        var context = ddl.analyzer();
+        return (isRun ? new Analyzer(context) : Analyzer.forDefinitions(context))
+                .analyze(statement);
     }
 
     void create(ViewStmt statement) {
-        var query = analyze(statement.query());
+        var query = analyze(statement.query(), false);
         ddl.locks.lockSources(query);
         checkNoWritingCte(query, "views must not contain");
         var columns = columns(query, statement.aliases(), "view");
@@ -213,7 +215,7 @@ final class Views {
         if (!(statement.query() instanceof PreparableStmt select)) {
             throw SqlException.unsupported("CREATE TABLE AS EXECUTE");
         }
-        var query = analyze(select);
+        var query = analyze(select, !statement.into().skipData());
         ddl.locks.lockSources(query);
         var into = statement.into();
         var name = into.rel();
