@@ -2,6 +2,7 @@ package dev.mainstay.jepsen.schedules;
 
 import dev.mainstay.jepsen.schedules.ScheduleVerdict.Accepted;
 import dev.mainstay.jepsen.schedules.ScheduleVerdict.Finding;
+import dev.mainstay.jepsen.schedules.StepTiming.StepId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,13 +30,22 @@ final class ScheduleComparison {
     private final SqlNodes mainstay;
     private final SqlSchedule schedule;
     private final Pace pace;
+    private final StepTiming timing;
     private final List<ScheduleStep> remaining;
     private final Map<Character, ScheduleStep> latestSteps = new HashMap<>();
     private final SerialHistory history = new SerialHistory();
     private final OutdatedCatalogs catalogs = new OutdatedCatalogs();
     private final StringBuilder transcript = new StringBuilder();
 
-    /// The sessions that wait on PostgreSQL.
+    private final Map<Character, Integer> stepNumbers = new HashMap<>();
+    private final List<StepId> stoppedSteps = new ArrayList<>();
+
+    /// The sessions whose delayed steps PostgreSQL has yet to get, in the order of those steps.
+    private final List<Character> heldBack = new ArrayList<>();
+
+    private int comparedSteps;
+
+    /// The sessions that wait on PostgreSQL, or whose steps are held back.
     private Set<Character> waiting = Set.of();
 
     private boolean hasWaited;
@@ -45,7 +55,12 @@ final class ScheduleComparison {
     private Optional<Accepted> earlierChoice = Optional.empty();
 
     private ScheduleComparison(
-            SqlNodes postgres, SqlNodes mainstay, SqlSchedule schedule, Pace pace) {
+            SqlNodes postgres,
+            SqlNodes mainstay,
+            SqlSchedule schedule,
+            Pace pace,
+            StepTiming timing) {
+        this.timing = timing;
         this.postgres = postgres;
         this.mainstay = mainstay;
         this.schedule = schedule;
@@ -54,9 +69,13 @@ final class ScheduleComparison {
     }
 
     static ScheduleVerdict compare(
-            SqlNodes postgres, SqlNodes mainstay, SqlSchedule schedule, Pace pace)
+            SqlNodes postgres,
+            SqlNodes mainstay,
+            SqlSchedule schedule,
+            Pace pace,
+            StepTiming timing)
             throws IOException {
-        return new ScheduleComparison(postgres, mainstay, schedule, pace).run();
+        return new ScheduleComparison(postgres, mainstay, schedule, pace, timing).run();
     }
 
     private ScheduleVerdict run() throws IOException {
@@ -65,7 +84,7 @@ final class ScheduleComparison {
         try (var tested = new ScheduleSessions(mainstay, schedule)) {
             try (var reference = new ScheduleSessions(postgres, schedule)) {
                 while (verdict == Accepted.EQUAL && !remaining.isEmpty()) {
-                    verdict = compareStep(takeNext(reference).orElseThrow(), reference, tested);
+                    verdict = compareStep(takeNext(tested).orElseThrow(), reference, tested);
                 }
             }
             if (verdict == Accepted.STRICTER_SERIALIZABLE
@@ -85,6 +104,8 @@ final class ScheduleComparison {
         next.ifPresent(step -> {
             remaining.remove(step);
             latestSteps.put(step.session(), step);
+            stepNumbers.merge(step.session(), 1, Integer::sum);
+            comparedSteps++;
             history.started(step);
             catalogs.started(step);
             hasSentObjectDdl |= OBJECT_DDL.matcher(step.text()).lookingAt();
@@ -96,11 +117,21 @@ final class ScheduleComparison {
     private ScheduleVerdict compareStep(
             ScheduleStep step, ScheduleSessions reference, ScheduleSessions tested)
             throws IOException {
-        reference.start(step);
+        var id = new StepId(step.session(), stepNumbers.getOrDefault(step.session(), 0));
+        if (timing.delayed().contains(id)) {
+            heldBack.add(step.session());
+        } else {
+            reference.start(step);
+        }
         var expected = reference.settleExactly();
-        noteChoices(step, expected);
+        heldBack.forEach(session -> expected.put(session, StepOutcome.WAITS));
         tested.start(step);
-        var actual = tested.settle(waiting, pace);
+        var actual = tested.settle(waitingIn(expected), pace);
+        sendAnsweredSteps(reference, expected, actual);
+        noteChoices(step, expected);
+        if (tested.isWaiting(step.session()) && isStopped(outcomeOf(step.session(), expected))) {
+            stoppedSteps.add(id);
+        }
         hasWaited |= !waiting.isEmpty() || actual.containsValue(StepOutcome.WAITS);
         var differing = new TreeSet<Character>();
         expected.forEach((session, outcome) -> {
@@ -124,6 +155,21 @@ final class ScheduleComparison {
         return verdict;
     }
 
+    /// Sends PostgreSQL the delayed steps that Mainstay has just answered.
+    private void sendAnsweredSteps(
+            ScheduleSessions reference,
+            Map<Character, StepOutcome> expected,
+            Map<Character, StepOutcome> actual)
+            throws IOException {
+        for (char session : List.copyOf(heldBack)) {
+            if (!outcomeOf(session, actual).isWaiting()) {
+                heldBack.remove(Character.valueOf(session));
+                reference.start(latestStep(session));
+                expected.putAll(reference.settleExactly());
+            }
+        }
+    }
+
     private void noteChoices(ScheduleStep step, Map<Character, StepOutcome> expected) {
         // A step that waits itself can wake the others only by closing a deadlock.
         if (waiting.size() > 1
@@ -139,23 +185,32 @@ final class ScheduleComparison {
                 && waiting.stream().anyMatch(session -> latestStep(session).hasFreeLockOrder())) {
             earlierChoice = Optional.of(Accepted.ORDER_OF_LOCKS);
         }
-        waiting =
-                expected.keySet().stream()
-                        .filter(session -> outcomeOf(session, expected).isWaiting())
-                        .collect(Collectors.toSet());
+        waiting = waitingIn(expected);
+    }
+
+    private static Set<Character> waitingIn(Map<Character, StepOutcome> outcomes) {
+        return outcomes.keySet().stream()
+                .filter(session -> outcomeOf(session, outcomes).isWaiting())
+                .collect(Collectors.toSet());
+    }
+
+    private boolean mayDiffer() {
+        return comparedSteps > timing.equalSteps();
     }
 
     private ScheduleVerdict judge(
             SortedSet<Character> differing,
             Map<Character, StepOutcome> expected,
             Map<Character, StepOutcome> actual) {
-        if (!failedWith("XX000", expected).isEmpty()) {
+        if (mayDiffer() && !failedWith("XX000", expected).isEmpty()) {
             return Accepted.POSTGRES_FAILED;
         }
         var isBroken =
                 actual.containsValue(StepOutcome.HANGS) || !failedWith("XX000", actual).isEmpty();
         var reason =
-                isBroken ? Optional.<Accepted>empty() : reasonToAccept(differing, expected, actual);
+                isBroken || !mayDiffer()
+                        ? Optional.<Accepted>empty()
+                        : reasonToAccept(differing, expected, actual);
         if (reason.isPresent()) {
             return reason.get();
         }
@@ -228,12 +283,13 @@ final class ScheduleComparison {
     }
 
     private ScheduleVerdict compareContents() throws IOException {
+        comparedSteps++;
         var expected = postgres.contents();
         var actual = mainstay.contents();
         if (expected.equals(actual)) {
             return Accepted.EQUAL;
         }
-        if (earlierChoice.isPresent()) {
+        if (earlierChoice.isPresent() && mayDiffer()) {
             return earlierChoice.get();
         }
         transcript.append("at the end\n");
@@ -272,6 +328,12 @@ final class ScheduleComparison {
     }
 
     private Finding finding(String kind, String statement) {
-        return new Finding(kind, statement, hasWaited, transcript.toString());
+        return new Finding(
+                kind,
+                statement,
+                hasWaited,
+                transcript.toString(),
+                comparedSteps,
+                List.copyOf(stoppedSteps));
     }
 }

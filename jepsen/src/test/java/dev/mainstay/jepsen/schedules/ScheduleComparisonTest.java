@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import dev.mainstay.jepsen.schedules.ScheduleVerdict.Accepted;
+import dev.mainstay.jepsen.schedules.ScheduleVerdict.Finding;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.TestInstance;
 @Tag("blackbox")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ScheduleComparisonTest {
+    private static final String ONE_IF_WRONG =
+            "case current_database() when 'wrong' then 1 else 2 end";
+
     private PostgresServers server;
     private SqlNodes reference;
     private SqlNodes wrong;
@@ -61,6 +65,41 @@ class ScheduleComparisonTest {
     }
 
     @Test
+    void aLockThatALaterArrivalWouldNotHoldYet_isNoFinding() throws IOException {
+        var search = new ScheduleSearch(reference, wrong, Duration.ZERO);
+        search.check(
+                "planted",
+                SqlSchedule.parse(
+                        """
+                        nodes 0 0
+                        A select pg_advisory_lock(1)
+                        B select pg_advisory_xact_lock(%s), pg_advisory_xact_lock(1)
+                        A select pg_try_advisory_xact_lock(2)
+                        """
+                                .formatted(ONE_IF_WRONG)));
+
+        assertThat(search.counts()).containsOnlyKeys("OTHER_TIMING");
+    }
+
+    @Test
+    void aNeedlessWait_isAFindingInEveryTiming() throws IOException {
+        var schedule =
+                SqlSchedule.parse(
+                        """
+                        nodes 0 0
+                        A select pg_advisory_lock(1)
+                        B select pg_advisory_xact_lock(%s)
+                        """
+                                .formatted(ONE_IF_WRONG));
+
+        assertThat(
+                        ScheduleComparison.compare(
+                                reference, wrong, schedule, Pace.QUICK, StepTiming.LOCKSTEP))
+                .isInstanceOfSatisfying(
+                        Finding.class, finding -> assertThat(finding.stoppedSteps()).isEmpty());
+    }
+
+    @Test
     void aDeadlock_isNoFinding() throws IOException {
         var schedule =
                 SqlSchedule.parse(
@@ -72,7 +111,9 @@ class ScheduleComparisonTest {
                         B select pg_advisory_lock(1)
                         """);
 
-        assertThat(ScheduleComparison.compare(reference, wrong, schedule, Pace.QUICK))
+        assertThat(
+                        ScheduleComparison.compare(
+                                reference, wrong, schedule, Pace.QUICK, StepTiming.LOCKSTEP))
                 .isIn(Accepted.EQUAL, Accepted.OTHER_DEADLOCK_VICTIM);
     }
 
@@ -91,7 +132,7 @@ class ScheduleComparisonTest {
         var history = new SerialHistory();
         addTransaction(history, 'A', "t", readByA, "w");
         addTransaction(history, 'B', "w", readByB, "t");
-        reference.reset();
+        reference.reset(false);
         var _ =
                 reference
                         .monitor(0)

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +17,9 @@ import java.util.function.Predicate;
 
 /// Compares schedules, counts the verdicts, and confirms, shrinks and prints the findings.
 final class ScheduleSearch {
+    /// How many other timings are tried for one finding at each pace.
+    private static final int MAX_TIMINGS = 10;
+
     private final SqlNodes postgres;
     private final SqlNodes mainstay;
     private final Duration shrinkTime;
@@ -39,19 +43,52 @@ final class ScheduleSearch {
     }
 
     void check(String title, SqlSchedule schedule) throws IOException {
-        var verdict = compare(schedule, Pace.QUICK);
-        if (verdict instanceof Finding first && !reportedKinds.contains(kindAndVerb(first))) {
-            verdict = first.involvesWait() ? compare(schedule, Pace.CAREFUL) : first;
-            if (verdict instanceof Finding confirmed) {
-                reportedKinds.add(kindAndVerb(confirmed));
-                report(title, schedule, confirmed);
-            } else {
-                counts.merge("repeated at the careful pace", 1, Integer::sum);
-                System.out.printf("%s: not confirmed: %s%n", title, kindAndVerb(first));
+        var verdict = compare(schedule, Pace.QUICK, StepTiming.LOCKSTEP);
+        if (verdict instanceof Finding first && first.involvesWait()) {
+            verdict = confirm(schedule, first);
+            if (verdict instanceof Accepted reason) {
+                System.out.printf(
+                        "%s: %s on a second look: %s%n", title, reason, kindAndVerb(first));
             }
+        }
+        if (verdict instanceof Finding finding && reportedKinds.add(kindAndVerb(finding))) {
+            report(title, schedule, finding);
         }
         counts.merge(
                 verdict instanceof Accepted reason ? reason.name() : "FINDING", 1, Integer::sum);
+    }
+
+    private ScheduleVerdict confirm(SqlSchedule schedule, Finding quick) throws IOException {
+        if (agreesInOtherTiming(schedule, quick, Pace.QUICK)) {
+            return Accepted.OTHER_TIMING;
+        }
+        var verdict = compare(schedule, Pace.CAREFUL, StepTiming.LOCKSTEP);
+        return verdict instanceof Finding careful
+                        && agreesInOtherTiming(schedule, careful, Pace.CAREFUL)
+                ? Accepted.OTHER_TIMING
+                : verdict;
+    }
+
+    /// Delays one step, then two, and so on, the latest first. Only steps that both servers stop
+    /// are delayed, so a needless wait of Mainstay remains a finding.
+    private boolean agreesInOtherTiming(SqlSchedule schedule, Finding finding, Pace pace)
+            throws IOException {
+        var timings = new ArrayList<>(List.of(new StepTiming(Set.of(), finding.steps())));
+        var stopped = new LinkedHashSet<>(finding.stoppedSteps().reversed());
+        for (int i = 0; i < timings.size() && i <= MAX_TIMINGS; i++) {
+            var timing = timings.get(i);
+            if (i > 0) {
+                if (!(compare(schedule, pace, timing) instanceof Finding next)) {
+                    return true;
+                }
+                stopped.addAll(next.stoppedSteps().reversed());
+            }
+            stopped.stream()
+                    .map(timing::delaying)
+                    .filter(longer -> !timings.contains(longer))
+                    .forEachOrdered(timings::add);
+        }
+        return false;
     }
 
     /// Findings that agree in this are taken for the same fault, and only the first is printed.
@@ -91,8 +128,9 @@ final class ScheduleSearch {
     }
 
     private Optional<Finding> findingOfKind(String kind, SqlSchedule schedule) throws IOException {
-        return compare(schedule, Pace.QUICK) instanceof Finding finding
+        return compare(schedule, Pace.QUICK, StepTiming.LOCKSTEP) instanceof Finding finding
                         && finding.kind().equals(kind)
+                        && !agreesInOtherTiming(schedule, finding, Pace.QUICK)
                 ? Optional.of(finding)
                 : Optional.empty();
     }
@@ -126,9 +164,10 @@ final class ScheduleSearch {
                 schedule.nodes(), schedule.steps().stream().filter(unwanted.negate()).toList());
     }
 
-    private ScheduleVerdict compare(SqlSchedule schedule, Pace pace) throws IOException {
+    private ScheduleVerdict compare(SqlSchedule schedule, Pace pace, StepTiming timing)
+            throws IOException {
         try {
-            return ScheduleComparison.compare(postgres, mainstay, schedule, pace);
+            return ScheduleComparison.compare(postgres, mainstay, schedule, pace, timing);
         } catch (IOException | RuntimeException e) {
             throw new IOException("%s, in or just before%n%s".formatted(e, schedule), e);
         }

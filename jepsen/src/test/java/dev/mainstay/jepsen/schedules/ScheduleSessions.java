@@ -28,7 +28,7 @@ final class ScheduleSessions implements AutoCloseable {
 
     ScheduleSessions(SqlNodes nodes, SqlSchedule schedule) throws IOException {
         this.nodes = nodes;
-        nodes.reset();
+        nodes.reset(schedule.hasDdl());
         for (char name : schedule.sessions()) {
             int node = nodes.afterLeader(schedule.nodeOf(name));
             sessions.put(name, new Session(node, nodes.connect(node)));

@@ -1,10 +1,15 @@
 package dev.mainstay.jepsen.schedules;
 
+import dev.mainstay.jepsen.schedules.StepTiming.StepId;
+import java.util.List;
+
 /// What the comparison of one schedule has shown.
 sealed interface ScheduleVerdict {
     /// The outcomes are equal, or this is the reason why they may differ.
     enum Accepted implements ScheduleVerdict {
         EQUAL,
+        /// The outcomes are equal if some steps that waited reach PostgreSQL later: [StepTiming].
+        OTHER_TIMING,
         /// Both servers found the deadlock, and chose different victims.
         OTHER_DEADLOCK_VICTIM,
         /// Two waiting sessions were woken together, and either may go first.
@@ -35,6 +40,14 @@ sealed interface ScheduleVerdict {
     /// @param statement the step at which they differ
     /// @param involvesWait whether a session had waited by then, so that the pace may be the cause
     /// @param transcript the outcomes of both servers, step by step
-    record Finding(String kind, String statement, boolean involvesWait, String transcript)
+    /// @param steps how many steps ran; the comparison of the tables at the end counts as one
+    /// @param stoppedSteps the steps that waited on Mainstay, and waited or failed on PostgreSQL
+    record Finding(
+            String kind,
+            String statement,
+            boolean involvesWait,
+            String transcript,
+            int steps,
+            List<StepId> stoppedSteps)
             implements ScheduleVerdict {}
 }

@@ -121,7 +121,7 @@ final class SerialHistory {
 
     private static boolean givesSameAnswers(List<List<Answered>> order, SqlNodes postgres)
             throws IOException {
-        postgres.reset();
+        postgres.reset(false);
         try (var session = postgres.connect(0)) {
             for (var step : order.stream().flatMap(List::stream).toList()) {
                 if (step.outcome().isError()) {

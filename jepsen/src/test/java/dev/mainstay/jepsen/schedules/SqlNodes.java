@@ -10,6 +10,10 @@ import java.util.List;
 /// The nodes of a Mainstay cluster, or one PostgreSQL, with a monitoring session on each node.
 final class SqlNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /// Tables that are changed more often would attract PostgreSQL's autovacuum, which locks them.
+    private static final int MAX_REFILLS = 3;
+
     private static final String OPTIONS = "-c search_path=main -c deadlock_timeout=2ms";
     private static final String SCHEMAS = "('main', 'extra', 'moved', 'fresh')";
     private static final String RELATIONS =
@@ -42,7 +46,12 @@ final class SqlNodes implements AutoCloseable {
     private final String database;
     private final List<WireSession> monitors = new ArrayList<>();
     private final String setup = Files.readString(StatementGrammar.FOLDER.resolve("setup.sql"));
+    private final String rows = Files.readString(StatementGrammar.FOLDER.resolve("rows.sql"));
     private int leader;
+    private int refills;
+
+    /// Whether the catalog may differ from that of `setup.sql`.
+    private boolean hasDdl = true;
 
     SqlNodes(List<Integer> ports, String database) throws IOException {
         this.ports = List.copyOf(ports);
@@ -52,11 +61,15 @@ final class SqlNodes implements AutoCloseable {
         }
     }
 
-    /// Makes the tables anew, once the sessions of the previous schedule have released their locks.
-    void reset() throws IOException {
+    /// Restores the tables, once the sessions of the previous schedule have released their locks.
+    ///
+    /// @param expectsDdl whether the next schedule may change the catalog
+    void reset(boolean expectsDdl) throws IOException {
         Await.until("a node leads", PATIENCE, this::findLeader);
         var _ = monitor(leader).rows("select pg_advisory_xact_lock(1), pg_advisory_xact_lock(2)");
-        var _ = monitor(leader).rows(setup);
+        refills = hasDdl || refills == MAX_REFILLS ? 0 : refills + 1;
+        var _ = monitor(leader).rows(refills == 0 ? setup + ";" + rows : rows);
+        hasDdl = expectsDdl;
     }
 
     private boolean findLeader() {
@@ -95,11 +108,11 @@ final class SqlNodes implements AutoCloseable {
         }
     }
 
-    /// The committed catalog and the rows of all tables, a line for each fact.
+    /// The rows of all tables and, after DDL, the committed catalog: a line for each fact.
     List<String> contents() throws IOException {
         var session = monitor(leader);
         var facts = new ArrayList<String>();
-        for (var query : CATALOG_QUERIES) {
+        for (var query : hasDdl ? CATALOG_QUERIES : List.<String>of()) {
             var outcome = session.run(query);
             facts.addAll(outcome.isError() ? List.of(outcome.status()) : outcome.rows());
         }

@@ -36,6 +36,11 @@ record SqlSchedule(List<Integer> nodes, List<ScheduleStep> steps) {
                 .toList();
     }
 
+    boolean hasDdl() {
+        return steps.stream()
+                .anyMatch(step -> step.text().matches("(create|alter|drop|truncate) .*"));
+    }
+
     int nodeOf(char session) {
         return nodes.get(session - 'A');
     }

@@ -1,0 +1,15 @@
+lock tv, t, w, parent, child, follower, late, item, extra.e;
+delete from late;
+delete from follower;
+delete from child;
+delete from parent;
+delete from item;
+delete from w;
+delete from t;
+delete from extra.e;
+insert into item values (1, 10), (2, 20);
+insert into t values (1, 10, 1), (2, 20, 2), (3, 30, 3);
+insert into w values (1, 10), (2, 20);
+insert into parent values (1, 10), (2, 20), (3, 30);
+insert into child values (1, 1, 10);
+insert into follower values (1, 2);
