@@ -43,15 +43,19 @@ final class DropPlan {
         }
     }
 
-    /// Everything that goes with the targets, they included, dependent things first. 2BP01 if that
-    /// is more than their parts and `behavior` is RESTRICT.
-    List<Node> of(List<Node> wanted, DropBehavior behavior, NoticeTo notices) {
+    /// Everything that goes with the targets, they included, dependent things first.
+    List<Node> of(List<Node> wanted) {
         targets.addAll(wanted);
         wanted.forEach(this::checkIsWhole);
         for (var target : wanted) {
             visit(target, null);
         }
         found.keySet().removeAll(found.keySet().stream().filter(this::goesWithItsWhole).toList());
+        return List.copyOf(found.keySet());
+    }
+
+    /// Tells what [#of] has found beside the targets and their parts. 2BP01 with RESTRICT.
+    void report(List<Node> wanted, DropBehavior behavior, NoticeTo notices) {
         var reported = new ArrayList<Edge>();
         for (var edge : found.values()) {
             if (edge != null && edge.type() == 'n' && !isTarget(edge.dependent())) {
@@ -64,7 +68,6 @@ final class DropPlan {
             }
             tell(reported, notices);
         }
-        return List.copyOf(found.keySet());
     }
 
     private boolean goesWithItsWhole(Node node) {

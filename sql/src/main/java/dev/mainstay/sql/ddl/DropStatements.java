@@ -76,6 +76,8 @@ final class DropStatements {
                 return new Node(BuiltIn.CLASS_TRIGGER, trigger.oid(), 0);
             }
         }
+        // A transaction that has locked the table may yet create the trigger.
+        ddl.locks.lockShared(found.relation());
         return missing(statement, object);
     }
 

@@ -48,8 +48,12 @@ final class Drops {
         if (targets.isEmpty()) {
             return;
         }
-        var nodes = new DropPlan(ddl.view()).of(targets, behavior, this::tell);
-        lock(targets, nodes);
+        var plan = new DropPlan(ddl.view());
+        var nodes = plan.of(targets);
+        // The locks come before a refusal, since their holders may yet drop what is in the way.
+        var checkUnused = lock(targets, nodes);
+        plan.report(targets, behavior, this::tell);
+        checkUnused.run();
         for (var node : nodes) {
             var whole = relationOf(node);
             boolean isPart =
@@ -83,8 +87,10 @@ final class Drops {
                         Notice.Severity.NOTICE, detail == null ? body : body.withDetail(detail)));
     }
 
-    /// In one order for everybody.
-    private void lock(List<Node> targets, List<Node> nodes) {
+    /// Locks the tables, in one order for everybody.
+    ///
+    /// @return the check that this transaction does not use the tables any more
+    private Runnable lock(List<Node> targets, List<Node> nodes) {
         var tables = new TreeMap<Integer, Relation>();
         for (var node : nodes) {
             var relation = relationOf(node);
@@ -92,7 +98,7 @@ final class Drops {
                 tables.put(relation.oid(), relation);
             }
         }
-        var changing = Set.copyOf(tables.keySet());
+        var changing = List.copyOf(tables.values());
         var gone = Set.copyOf(nodes);
         var parents = new ArrayList<Relation>();
         for (var relation : ddl.view().relations()) {
@@ -121,13 +127,11 @@ final class Drops {
                 }
             }
         }
-        for (var relation : tables.values()) {
-            ddl.lock(relation, mode);
-            if (changing.contains(relation.oid())) {
-                ddl.checkUnused(relation, command(relation, nodes));
-            }
-        }
-        parents.forEach(parent -> ddl.checkUnused(parent, "ALTER TABLE"));
+        tables.values().forEach(relation -> ddl.lock(relation, mode));
+        return () -> {
+            changing.forEach(relation -> ddl.checkUnused(relation, command(relation, nodes)));
+            parents.forEach(parent -> ddl.checkUnused(parent, "ALTER TABLE"));
+        };
     }
 
     /// What a table can lose while it is in use: checks and triggers that wait go with it.

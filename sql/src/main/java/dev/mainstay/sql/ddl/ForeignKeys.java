@@ -35,6 +35,7 @@ final class ForeignKeys {
         if (key == null) {
             throw new IllegalStateException("FOREIGN KEY without a reference");
         }
+        var keyName = name(table, constraint, columns);
         var parent = parent(table, key);
         var children = new ArrayList<Column>();
         for (var name : columns) {
@@ -61,15 +62,14 @@ final class ForeignKeys {
             ddl.permissions().checkReferences(parent, parents);
         }
         checkActions(children, key);
-        var name = name(table, constraint, columns);
         for (int i = 0; i < children.size(); i++) {
-            checkTypes(name, children.get(i), parents.get(i));
+            checkTypes(keyName, children.get(i), parents.get(i));
         }
         var setColumns = new ArrayList<Integer>();
         for (var set : key.delSetCols()) {
             setColumns.add(setColumn(set, children));
         }
-        var draft = new ConstraintDraft(ddl.newOid(), name, 'f');
+        var draft = new ConstraintDraft(ddl.newOid(), keyName, 'f');
         draft.columns = children.stream().map(Column::number).toList();
         draft.index = index;
         draft.foreign =

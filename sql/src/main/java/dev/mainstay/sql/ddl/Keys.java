@@ -200,6 +200,7 @@ final class Keys {
                     : naming.relation(
                             table.name, Naming.columns(key.columns), "key", table.namespace, true);
         }
+        new NewRelations(ddl).exists(table.namespace, given, false);
         for (var constraint : table.constraints) {
             if (constraint.name().equals(given)) {
                 throw new SqlException(
@@ -208,7 +209,6 @@ final class Keys {
                                 .formatted(given, table.name));
             }
         }
-        new NewRelations(ddl).exists(table.namespace, given, false);
         naming.give(given);
         return given;
     }

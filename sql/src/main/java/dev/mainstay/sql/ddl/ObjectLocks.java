@@ -113,7 +113,8 @@ final class ObjectLocks {
         };
     }
 
-    private void lockShared(CatalogObject needed) {
+    /// Waits for all that have the object exclusively.
+    void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
             transaction.lockTable(
                     relation.oid(), relation.key().bytes(), TableLock.ACCESS_SHARE, Wait.BLOCK);

@@ -8,6 +8,7 @@ import dev.mainstay.sql.execute.expression.Expressions;
 import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.sql.txn.Transaction.Strength;
 import org.jspecify.annotations.Nullable;
 
 /// ON CONFLICT: what to do instead of inserting a row whose key is taken.
@@ -16,6 +17,10 @@ final class ConflictAction {
     private final Plan.Conflict plan;
     private final TableWriter writer;
     private final Transaction transaction;
+
+    /// As in PostgreSQL, the columns of SET choose the lock, whether or not their values change.
+    private final @Nullable Strength lock;
+
     private final Evaluator[] values;
     private final @Nullable Evaluator condition;
 
@@ -23,6 +28,8 @@ final class ConflictAction {
         this.plan = plan;
         this.writer = writer;
         transaction = execution.transaction();
+        var strength = writer.layout().hasKeyAmong(plan.updated()) ? Strength.REMOVAL : Strength.REWRITE;
+        lock = plan.isUpdate() ? strength : null;
         values = Expressions.compile(plan.values(), execution);
         condition =
                 plan.condition() == null ? null : Expressions.compile(plan.condition(), execution);
@@ -30,11 +37,16 @@ final class ConflictAction {
 
     /// The key of the row that a new one clashes with, or null. It is locked for an update.
     byte @Nullable [] find(@Nullable Object[] proposed) {
-        var clash = writer.findClash(proposed, plan.indexes(), plan.isUpdate());
+        var clash = writer.findClash(proposed, plan.indexes(), lock);
         if (clash != null && !plan.isUpdate()) {
             checkVisible(clash);
         }
         return clash;
+    }
+
+    /// The row was not updated, so it stays locked only as by a locking clause.
+    void leaveUnwritten(byte[] key) {
+        transaction.writerLocks().unlockForWriting(key, lock == Strength.REMOVAL ? Strength.UPDATE : Strength.NO_KEY_UPDATE);
     }
 
     /// Who reads a fixed view may not rely on a row version that came later.

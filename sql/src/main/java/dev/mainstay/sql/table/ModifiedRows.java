@@ -48,7 +48,9 @@ final class ModifiedRows implements Rows {
         values = Expressions.compile(plan.values(), execution);
         returning = Expressions.compile(plan.returning(), execution);
         boolean isInsert = plan.command() == Query.Command.INSERT;
-        strength = plan.command() == Query.Command.UPDATE ? Strength.REWRITE : Strength.REMOVAL;
+        // For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.
+        boolean isRewrite = plan.command() == Query.Command.UPDATE && !(triggers != null && triggers.hasBeforeUpdateOfRow() && writer.layout().hasKeyAmong(plan.updated()));
+        strength = isRewrite ? Strength.REWRITE : Strength.REMOVAL;
         ahead = isInsert ? null : new RowsAhead(input, plan.keyColumn(), strength, transaction);
         lock = new RowLock(writer.layout(), plan.keyColumn(), 'b', transaction);
         conflict =
@@ -112,7 +114,7 @@ final class ModifiedRows implements Rows {
             if (clash != null) {
                 @Nullable Object @Nullable [] updated = conflict.resolve(clash, row);
                 if (updated == null) {
-                    transaction.writerLocks().unlockForWriting(clash, Strength.NO_KEY_UPDATE);
+                    conflict.leaveUnwritten(clash);
                 }
                 return updated;
             }

@@ -12,9 +12,11 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.util.Arrays;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Where a table's rows and index entries lie, and in which form. Immutable, one for each version
@@ -156,18 +158,26 @@ public final class TableLayout {
 
     /// Whether two versions of a row agree in all columns that a foreign key could refer to.
     boolean hasSameKeys(@Nullable Object[] before, @Nullable Object[] now) {
+        return !hasKeyColumn(column -> !Likeness.isSame(before[column - 1], now[column - 1]));
+    }
+
+    /// Whether a foreign key could refer to one of these columns.
+    boolean hasKeyAmong(int[] columns) {
+        return hasKeyColumn(key -> Arrays.stream(columns).anyMatch(column -> column == key));
+    }
+
+    private boolean hasKeyColumn(IntPredicate isWanted) {
         for (var index : table().indexes()) {
             boolean isKey =
                     index.isUnique()
                             && index.predicate() == null
                             && index.parts().stream().allMatch(part -> part.expression() == null);
             for (int i = 0; isKey && i < index.parts().size(); i++) {
-                int place = index.parts().get(i).column() - 1;
-                if (!Likeness.isSame(before[place], now[place])) {
-                    return false;
+                if (isWanted.test(index.parts().get(i).column())) {
+                    return true;
                 }
             }
         }
-        return true;
+        return false;
     }
 }

@@ -162,6 +162,10 @@ final class TableTriggers {
                 .toCharArray();
     }
 
+    boolean hasBeforeUpdateOfRow() {
+        return table.triggers().stream().anyMatch(trigger -> trigger.isBefore() && trigger.isForEachRow() && trigger.events().indexOf('u') >= 0);
+    }
+
     /// Triggers BEFORE a row. False if one of them wants it left alone.
     ///
     /// @param before null for INSERT

@@ -242,7 +242,7 @@ final class TableWriter {
 
     /// Makes a unique key this transaction's own, or says that it is taken.
     private void claim(IndexKeys keys, @Nullable Object[] values, byte[] key) {
-        var owner = isClaimed(keys, values, key) ? null : owner(keys, key, false);
+        var owner = isClaimed(keys, values, key) ? null : owner(keys, key, null);
         if (owner != null) {
             transaction.writerLocks().checkNotSeenFree(key, owner);
             throw taken(keys, values);
@@ -271,8 +271,8 @@ final class TableWriter {
     /// be inserted. An open transaction that has written the row may leave the key free, and is
     /// waited for.
     ///
-    /// @param isLocked whether the row shall be locked for an update
-    private byte @Nullable [] owner(IndexKeys keys, byte[] key, boolean isLocked) {
+    /// @param lock in which the row shall be locked for an update; null for none
+    private byte @Nullable [] owner(IndexKeys keys, byte[] key, @Nullable Strength lock) {
         while (true) {
             var owner = present(keys, key);
             if (owner == null) {
@@ -284,15 +284,15 @@ final class TableWriter {
             if (isRebuilding) {
                 return owner;
             }
-            if (isLocked) {
-                transaction.lock(owner, Strength.REWRITE, Wait.BLOCK);
+            if (lock != null) {
+                transaction.lock(owner, lock, Wait.BLOCK);
             } else {
                 transaction.awaitLock(owner, Strength.EXISTENCE);
             }
             if (Arrays.equals(owner, present(keys, key))) {
                 return owner;
             }
-            if (isLocked) {
+            if (lock != null) {
                 transaction.writerLocks().unlockForWriting(owner, null);
             }
         }
@@ -309,11 +309,11 @@ final class TableWriter {
     /// The key of a row that a new one would clash with in one of these indexes (none named: in
     /// any), or null. The keys are locked then, so that the row can be inserted.
     ///
-    /// @param isLocked whether the row that is there shall be locked for an update
-    byte @Nullable [] findClash(@Nullable Object[] row, List<Integer> indexes, boolean isLocked) {
+    /// @param lock in which the row that is there shall be locked for an update; null for none
+    byte @Nullable [] findClash(@Nullable Object[] row, List<Integer> indexes, @Nullable Strength lock) {
         if (primary != null && isArbiter(primary, indexes)) {
             var key = primary.uniqueKey(sink, primary.values(row));
-            var clash = owner(primary.keys(), key, isLocked);
+            var clash = owner(primary.keys(), key, lock);
             if (clash != null) {
                 return clash;
             }
@@ -327,7 +327,7 @@ final class TableWriter {
             }
             @Nullable Object[] values = maker.values(row);
             if (maker.keys().isUnique(values)) {
-                var clash = owner(maker.keys(), maker.uniqueKey(sink, values), isLocked);
+                var clash = owner(maker.keys(), maker.uniqueKey(sink, values), lock);
                 if (clash != null) {
                     return clash;
                 }
