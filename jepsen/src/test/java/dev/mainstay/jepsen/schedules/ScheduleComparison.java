@@ -35,6 +35,7 @@ final class ScheduleComparison {
     private final Map<Character, ScheduleStep> latestSteps = new HashMap<>();
     private final SerialHistory history = new SerialHistory();
     private final OutdatedCatalogs catalogs = new OutdatedCatalogs();
+    private final ForeignKeyLocks foreignKeys = new ForeignKeyLocks();
     private final StringBuilder transcript = new StringBuilder();
 
     private final Map<Character, Integer> stepNumbers = new HashMap<>();
@@ -108,6 +109,7 @@ final class ScheduleComparison {
             comparedSteps++;
             history.started(step);
             catalogs.started(step);
+            foreignKeys.started(step);
             hasSentObjectDdl |= OBJECT_DDL.matcher(step.text()).lookingAt();
             transcript.append(step).append('\n');
         });
@@ -256,6 +258,9 @@ final class ScheduleComparison {
                     && DDL.matcher(statement).lookingAt()
                     && hasSentObjectDdl) {
                 return Optional.of(Accepted.STRICTER_OBJECT_LOCK);
+            }
+            if (foreignKeys.explains(latestStep(session), other)) {
+                return Optional.of(Accepted.STRICTER_FOREIGN_KEY_LOCK);
             }
             // The other 40001, for a row that was changed concurrently, is not PostgreSQL's choice.
             if (one.isError("40001") && one.message().contains("read/write dependencies")) {

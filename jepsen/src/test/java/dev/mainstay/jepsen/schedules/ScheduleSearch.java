@@ -47,11 +47,10 @@ final class ScheduleSearch {
         if (verdict instanceof Finding first && first.involvesWait()) {
             verdict = confirm(schedule, first);
             if (verdict instanceof Accepted reason) {
-                System.out.printf(
-                        "%s: %s on a second look: %s%n", title, reason, kindAndVerb(first));
+                System.out.printf("%s: %s on a second look: %s%n", title, reason, summary(first));
             }
         }
-        if (verdict instanceof Finding finding && reportedKinds.add(kindAndVerb(finding))) {
+        if (verdict instanceof Finding finding && reportedKinds.add(summary(finding))) {
             report(title, schedule, finding);
         }
         counts.merge(
@@ -92,8 +91,8 @@ final class ScheduleSearch {
     }
 
     /// Findings that agree in this are taken for the same fault, and only the first is printed.
-    private static String kindAndVerb(Finding finding) {
-        return finding.kind() + " at " + finding.statement().split(" ", 2)[0];
+    private static String summary(Finding finding) {
+        return finding.kind() + " at " + finding.statement().replaceAll("\\d+", "N");
     }
 
     private void report(String title, SqlSchedule schedule, Finding finding) throws IOException {

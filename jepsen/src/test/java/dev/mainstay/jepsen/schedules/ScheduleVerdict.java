@@ -23,6 +23,8 @@ sealed interface ScheduleVerdict {
         /// DDL waited for other DDL over a schema, type or function, which PostgreSQL does not
         /// lock.
         STRICTER_OBJECT_LOCK,
+        /// A writer met DDL on the other table of a foreign key: [ForeignKeyLocks].
+        STRICTER_FOREIGN_KEY_LOCK,
         /// A transaction with one snapshot went on after another session had committed DDL.
         CATALOG_OF_SNAPSHOT,
 

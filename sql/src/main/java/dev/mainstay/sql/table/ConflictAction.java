@@ -28,7 +28,8 @@ final class ConflictAction {
         this.plan = plan;
         this.writer = writer;
         transaction = execution.transaction();
-        var strength = writer.layout().hasKeyAmong(plan.updated()) ? Strength.REMOVAL : Strength.REWRITE;
+        var strength =
+                writer.layout().hasKeyAmong(plan.updated()) ? Strength.REMOVAL : Strength.REWRITE;
         lock = plan.isUpdate() ? strength : null;
         values = Expressions.compile(plan.values(), execution);
         condition =
@@ -46,7 +47,10 @@ final class ConflictAction {
 
     /// The row was not updated, so it stays locked only as by a locking clause.
     void leaveUnwritten(byte[] key) {
-        transaction.writerLocks().unlockForWriting(key, lock == Strength.REMOVAL ? Strength.UPDATE : Strength.NO_KEY_UPDATE);
+        transaction
+                .writerLocks()
+                .unlockForWriting(
+                        key, lock == Strength.REMOVAL ? Strength.UPDATE : Strength.NO_KEY_UPDATE);
     }
 
     /// Who reads a fixed view may not rely on a row version that came later.

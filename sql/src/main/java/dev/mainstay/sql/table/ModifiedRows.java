@@ -49,7 +49,11 @@ final class ModifiedRows implements Rows {
         returning = Expressions.compile(plan.returning(), execution);
         boolean isInsert = plan.command() == Query.Command.INSERT;
         // For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.
-        boolean isRewrite = plan.command() == Query.Command.UPDATE && !(triggers != null && triggers.hasBeforeUpdateOfRow() && writer.layout().hasKeyAmong(plan.updated()));
+        boolean isRewrite =
+                plan.command() == Query.Command.UPDATE
+                        && !(triggers != null
+                                && triggers.hasBeforeUpdateOfRow()
+                                && writer.layout().hasKeyAmong(plan.updated()));
         strength = isRewrite ? Strength.REWRITE : Strength.REMOVAL;
         ahead = isInsert ? null : new RowsAhead(input, plan.keyColumn(), strength, transaction);
         lock = new RowLock(writer.layout(), plan.keyColumn(), 'b', transaction);

@@ -163,7 +163,11 @@ final class TableTriggers {
     }
 
     boolean hasBeforeUpdateOfRow() {
-        return table.triggers().stream().anyMatch(trigger -> trigger.isBefore() && trigger.isForEachRow() && trigger.events().indexOf('u') >= 0);
+        return table.triggers().stream()
+                .anyMatch(trigger ->
+                        trigger.isBefore()
+                                && trigger.isForEachRow()
+                                && trigger.events().indexOf('u') >= 0);
     }
 
     /// Triggers BEFORE a row. False if one of them wants it left alone.

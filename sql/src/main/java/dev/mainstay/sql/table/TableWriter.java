@@ -310,7 +310,8 @@ final class TableWriter {
     /// any), or null. The keys are locked then, so that the row can be inserted.
     ///
     /// @param lock in which the row that is there shall be locked for an update; null for none
-    byte @Nullable [] findClash(@Nullable Object[] row, List<Integer> indexes, @Nullable Strength lock) {
+    byte @Nullable [] findClash(
+            @Nullable Object[] row, List<Integer> indexes, @Nullable Strength lock) {
         if (primary != null && isArbiter(primary, indexes)) {
             var key = primary.uniqueKey(sink, primary.values(row));
             var clash = owner(primary.keys(), key, lock);
