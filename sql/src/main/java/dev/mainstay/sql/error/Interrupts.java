@@ -17,7 +17,8 @@ public final class Interrupts {
     /// How many reasons there are, in the whole process, for threads to ask their handlers.
     private static final AtomicInteger PENDING = new AtomicInteger();
 
-    /// Cleared by every garbage collection, and replaced by the thread that notices it.
+    /// Cleared by every full garbage collection, and replaced by the thread that notices it. A
+    /// young collection that promotes the reference does not clear it.
     private static volatile WeakReference<Object> canary = new WeakReference<>(new Object());
 
     private Interrupts() {}

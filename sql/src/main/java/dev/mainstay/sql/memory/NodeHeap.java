@@ -6,13 +6,15 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The heap of the node, of which sessions may take two thirds; the rest is for the store and the
 /// log. Any thread.
 ///
 /// Whoever is about to take a [#LARGE] piece asks first. Everybody else is made to ask by
-/// [HeapUser#check] once a garbage collection has left the heap short. If there is no room, the
-/// sessions that hold the most give way ([HeapUsers]), so small statements go on.
+/// [HeapUser#check] or by [HeapWatchdog] once a garbage collection has left the heap short. If
+/// there is no room, the sessions that hold the most give way ([HeapUsers]), so small statements go
+/// on.
 ///
 /// What is free is measured, not counted: nobody has to give anything back, and copies that a
 /// library makes are seen too.
@@ -23,6 +25,10 @@ public final class NodeHeap {
 
     public static final NodeHeap OF_PROCESS =
             new NodeHeap(NodeHeap::used, Runtime.getRuntime().maxMemory(), System::gc);
+
+    static {
+        var _ = HeapWatchdog.start(OF_PROCESS);
+    }
 
     /// One part of so many stays free for the store and the log.
     private static final int RESERVE = 3;
@@ -98,7 +104,7 @@ public final class NodeHeap {
         return isShort;
     }
 
-    private void noteShortage() {
+    void noteShortage() {
         boolean isNow;
         // A thread that measured earlier must not overwrite what another one measured later.
         synchronized (shortageLock) {
@@ -155,10 +161,10 @@ public final class NodeHeap {
         }
     }
 
-    /// Waits until the heap is short no more, or nobody is left who could give way. The caller may
-    /// be stopped meanwhile.
-    void relieve() {
-        var _ = await(0, PATIENCE_NANOS);
+    /// Waits until the heap is short no more, or nobody is left who could give way. `caller` may be
+    /// stopped meanwhile.
+    void relieve(HeapUser caller) {
+        var _ = await(0, PATIENCE_NANOS, caller);
         noteShortage();
     }
 
@@ -175,7 +181,8 @@ public final class NodeHeap {
     }
 
     private boolean promise(long bytes, long patience) {
-        if (!isFree(bytes + promisedToOthers()) && !await(bytes, patience)) {
+        if (!isFree(bytes + promisedToOthers())
+                && !await(bytes, patience, patience == 0 ? null : users.caller())) {
             return false;
         }
         promises.put(
@@ -203,10 +210,9 @@ public final class NodeHeap {
 
     /// Waits until garbage was collected, or others are done or have given way. False if the caller
     /// has to give way, or nobody can.
-    private synchronized boolean await(long bytes, long patience) {
+    private synchronized boolean await(long bytes, long patience, @Nullable HeapUser caller) {
         long begin = System.nanoTime();
         int seen = deadEnds;
-        var caller = patience == 0 ? null : users.caller();
         while (!isFree(bytes + promisedToOthers())) {
             boolean isFull = !isFree(bytes + max / GAIN);
             if ((isFull && deadEnds != seen) || (caller != null && caller.isStopped())) {
