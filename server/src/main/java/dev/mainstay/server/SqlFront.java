@@ -18,6 +18,7 @@ import dev.mainstay.server.session.NodeReplica;
 import dev.mainstay.server.session.Promises;
 import dev.mainstay.server.session.Vacancy;
 import dev.mainstay.server.session.Vitals;
+import dev.mainstay.sql.IndexUpgrade;
 import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.RoleSettings;
@@ -79,6 +80,11 @@ final class SqlFront implements AutoCloseable {
     /// Whether this node has checked the catalog. The thread of [#look] only.
     private boolean isCatalogChecked;
 
+    private final IndexUpgrade indexUpgrade;
+
+    /// The thread that last ran [#indexUpgrade]. The thread of [#look] only.
+    private @Nullable Thread indexBuilder;
+
     private SqlFront(
             Gateway gateway,
             LeaderLink link,
@@ -104,6 +110,7 @@ final class SqlFront implements AutoCloseable {
         this.sessions = sessions;
         this.port = port;
         this.rules = rules;
+        indexUpgrade = new IndexUpgrade(database, sessions, new SilentClient());
     }
 
     /// What sessions of nodes that do not lead need of the one that does.
@@ -274,6 +281,7 @@ final class SqlFront implements AutoCloseable {
             limitSlots();
             tidy();
             repairCatalog();
+            upgradeIndexes();
         } catch (SqlException e) {
             LOG.debug("rows of dropped tables are deleted later", e);
         }
@@ -299,6 +307,26 @@ final class SqlFront implements AutoCloseable {
         if (!isCatalogChecked && formats.allows(Feature.FENCED_LOCKS)) {
             SqlEngine.repair(database, new CatalogStore()).forEach(LOG::warn);
             isCatalogChecked = true;
+        }
+    }
+
+    /// A build can take minutes, so it has a thread of its own, which also pauses between tries.
+    private void upgradeIndexes() {
+        if ((indexBuilder == null || !indexBuilder.isAlive())
+                && formats.allows(Feature.MORE_KEY_TYPES)
+                && indexUpgrade.isNeeded()) {
+            indexBuilder =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("index-upgrade")
+                            .start(() -> {
+                                try {
+                                    indexUpgrade.run(LOG::warn);
+                                } catch (SqlException e) {
+                                    LOG.debug("indexes are upgraded later", e);
+                                }
+                                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
+                            });
         }
     }
 

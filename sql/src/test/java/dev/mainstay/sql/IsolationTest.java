@@ -37,7 +37,15 @@ class IsolationTest {
             """;
 
     @ParameterizedTest
-    @ValueSource(strings = {"isolation", "locking-clauses", "recheck", "locks", "concurrent-ddl"})
+    @ValueSource(
+            strings = {
+                "isolation",
+                "locking-clauses",
+                "recheck",
+                "locks",
+                "concurrent-ddl",
+                "newer-catalog"
+            })
     void answers_areThoseOfPostgres(String file) throws Exception {
         var expected = read(file);
         var found = new ArrayList<String>();

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Changes the catalog for one DDL statement, as part of its transaction. [#view] shows each change
@@ -82,13 +84,7 @@ public final class CatalogEditor {
 
     /// The newest catalog that this node has, without this transaction's changes.
     public Snapshot newestCommitted() {
-        var reader = database.begin(Transaction.Isolation.READ_COMMITTED, true, 0);
-        try {
-            reader.beginStatement(false);
-            return session.committed(reader);
-        } finally {
-            database.rollback(reader);
-        }
+        return session.newest(database, Recency.STRICT);
     }
 
     /// The objects that others have made or changed between the snapshot and `newest`.
@@ -114,9 +110,16 @@ public final class CatalogEditor {
             return;
         }
         var seen = transaction.getCommitted(key.bytes());
-        if (!(seen == null ? newest == null : seen.isSame(newest)) && !touchedHere(key)) {
+        boolean isUnchanged =
+                (seen == null ? newest == null : seen.isSame(newest)) && isAsInSnapshot(key);
+        if (!isUnchanged && !touchedHere(key)) {
             throw new CatalogChangedException();
         }
+    }
+
+    /// False if the statement has read a newer version, which somebody may have changed back since.
+    private boolean isAsInSnapshot(Key key) {
+        return Objects.equals(before.byKey().get(key), before.ofSnapshot().byKey().get(key));
     }
 
     /// Whether this transaction has deleted it.

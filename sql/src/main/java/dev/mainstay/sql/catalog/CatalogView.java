@@ -119,4 +119,9 @@ public interface CatalogView {
             return CatalogKeys.object('u', oid);
         }
     }
+
+    /// The catalog as of the transaction's snapshot, which the tables of `pg_catalog` show.
+    default CatalogView ofSnapshot() {
+        return this;
+    }
 }

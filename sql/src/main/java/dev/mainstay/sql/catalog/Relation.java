@@ -171,7 +171,25 @@ public record Relation(
             @Nullable String missing,
             int collation,
             int dimensions,
-            Map<String, String> settings) {}
+            Map<String, String> settings) {
+
+        Column nullable() {
+            return new Column(
+                    number,
+                    name,
+                    type,
+                    typmod,
+                    false,
+                    defaultText,
+                    identity,
+                    isGenerated,
+                    isDropped,
+                    missing,
+                    collation,
+                    dimensions,
+                    settings);
+        }
+    }
 
     /// An index. The primary index of a table (`isPrimary`) holds the rows themselves; a table
     /// without a primary key has none, and its rows lie under a hidden row number.
@@ -198,6 +216,25 @@ public record Relation(
             Map<String, String> options,
             boolean isDeferrable) {
 
+        /// The same index under a storage number, marked so that no query uses it.
+        Index unusable(int number) {
+            return new Index(
+                    oid,
+                    name,
+                    number,
+                    parts,
+                    included,
+                    isUnique,
+                    isPrimary,
+                    areNullsDistinct,
+                    predicate,
+                    isReady,
+                    false,
+                    method,
+                    options,
+                    isDeferrable);
+        }
+
         /// Whether the table's rows themselves lie under its keys.
         public boolean holdsRows() {
             return isPrimary && !isDeferrable;
@@ -220,7 +257,20 @@ public record Relation(
             boolean areNullsFirst,
             int operatorClass,
             int collation,
-            int keyVersion) {}
+            int keyVersion) {
+
+        public Part withKeyVersion(int version) {
+            return new Part(
+                    column,
+                    expression,
+                    type,
+                    isDescending,
+                    areNullsFirst,
+                    operatorClass,
+                    collation,
+                    version);
+        }
+    }
 
     /// A constraint: p primary key, u unique, c check, f foreign key.
     ///

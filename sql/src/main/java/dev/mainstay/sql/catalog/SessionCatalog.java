@@ -1,5 +1,7 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
@@ -36,6 +38,11 @@ public final class SessionCatalog {
     /// Changes up to `change`, over what was committed at `base`.
     private record Own(long change, long base, Snapshot snapshot) {}
 
+    /// The last answer of [#current], with the epochs of the catalogs that it was made of.
+    private record Merged(long seen, long newest, Snapshot snapshot) {}
+
+    private @Nullable Merged merged;
+
     public SessionCatalog(CatalogStore store) {
         this.store = store;
     }
@@ -58,6 +65,54 @@ public final class SessionCatalog {
             own = known;
         }
         return known.snapshot;
+    }
+
+    /// As [#snapshot], but with REPEATABLE READ and SERIALIZABLE the newest catalog that this node
+    /// has: see [NewestCatalog].
+    public Snapshot current(Transaction transaction, Database database) {
+        var seen = snapshot(transaction);
+        if (transaction.isolation() == Transaction.Isolation.READ_COMMITTED) {
+            return seen;
+        }
+        var epoch = transaction.getNewest(CatalogKeys.EPOCH.bytes());
+        if (epoch == null || epoch.revision() == seen.epoch()) {
+            return seen;
+        }
+        var committed = store.committed(transaction);
+        var newest = newest(database, transaction.recency());
+        if (newest.epoch() <= committed.epoch()) {
+            return seen;
+        }
+        var known = merged;
+        if (known == null || known.seen != seen.epoch() || known.newest != newest.epoch()) {
+            var objects = NewestCatalog.over(committed, newest);
+            if (transaction.equals(owner)) {
+                for (var key : touched) {
+                    if (transaction.tables().hasWritten(key.bytes())) {
+                        objects.compute(key, (_, _) -> seen.byKey().get(key));
+                    }
+                }
+            }
+            known =
+                    new Merged(
+                            seen.epoch(),
+                            newest.epoch(),
+                            Snapshot.of(objects, -CHANGES.incrementAndGet(), seen));
+            merged = known;
+        }
+        return known.snapshot;
+    }
+
+    /// The newest catalog that this node has, without any transaction's own changes.
+    Snapshot newest(Database database, Recency recency) {
+        var reader = database.begin(Transaction.Isolation.READ_COMMITTED, true, 0);
+        try {
+            reader.setRecency(recency);
+            reader.beginStatement(false);
+            return store.committed(reader);
+        } finally {
+            database.rollback(reader);
+        }
     }
 
     private Snapshot withOwn(Transaction transaction, Snapshot committed) {

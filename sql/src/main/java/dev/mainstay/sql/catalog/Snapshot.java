@@ -26,8 +26,16 @@ public final class Snapshot implements CatalogView {
     private final List<Integer> searchPath;
     private final int creationNamespace;
 
+    /// See [#ofSnapshot]; null if it is this catalog.
+    private final @Nullable Snapshot older;
+
     private Snapshot(
-            Contents contents, long epoch, List<Integer> searchPath, int creationNamespace) {
+            Contents contents,
+            long epoch,
+            List<Integer> searchPath,
+            int creationNamespace,
+            @Nullable Snapshot older) {
+        this.older = older;
         this.contents = contents;
         this.epoch = epoch;
         this.searchPath = searchPath;
@@ -43,12 +51,22 @@ public final class Snapshot implements CatalogView {
 
     /// @param objects by their keys, with what is left of the built-in ones
     static Snapshot of(Map<Key, CatalogObject> objects, long epoch) {
-        return new Snapshot(new Contents(objects), epoch, FIRST_PATH, BuiltIn.PUBLIC);
+        return new Snapshot(new Contents(objects), epoch, FIRST_PATH, BuiltIn.PUBLIC, null);
+    }
+
+    /// A catalog that is newer than its transaction's snapshot, whose catalog is `older`.
+    static Snapshot of(Map<Key, CatalogObject> objects, long epoch, Snapshot older) {
+        return new Snapshot(new Contents(objects), epoch, FIRST_PATH, BuiltIn.PUBLIC, older);
+    }
+
+    @Override
+    public Snapshot ofSnapshot() {
+        return older == null ? this : older.withSearchPath(searchPath, creationNamespace);
     }
 
     /// The same catalog seen through another path; see [CatalogView#searchPath].
     public Snapshot withSearchPath(List<Integer> path, int creation) {
-        return new Snapshot(contents, epoch, List.copyOf(path), creation);
+        return new Snapshot(contents, epoch, List.copyOf(path), creation, older);
     }
 
     /// What ALTER SYSTEM has set.

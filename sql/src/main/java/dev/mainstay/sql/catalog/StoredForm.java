@@ -222,11 +222,18 @@ public final class StoredForm {
     }
 
     private static void label(FieldSink to, EnumValue label) {
-        to.number(label.oid()).number(Float.floatToIntBits(label.order())).text(label.label());
+        to.number(label.oid())
+                .number(Float.floatToIntBits(label.order()))
+                .text(label.label())
+                .since(Feature.ENUM_FRACTIONS)
+                .text(label.fraction());
     }
 
     private static EnumValue label(FieldSource from) {
-        return new EnumValue(from.number(), Float.intBitsToFloat(from.number()), from.text());
+        int oid = from.number();
+        float order = Float.intBitsToFloat(from.number());
+        var label = from.text();
+        return new EnumValue(oid, order, from.text(), label);
     }
 
     private static void check(FieldSink to, UserType.Check check) {

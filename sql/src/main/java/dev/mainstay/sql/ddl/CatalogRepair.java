@@ -15,11 +15,13 @@ import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,18 +32,46 @@ public final class CatalogRepair {
     /// A schema's name before a dot, as stored SQL has it.
     private static final String QUALIFIER = "(?:\"(?:[^\"]|\"\")+\"|[\\p{L}\\p{N}_$]+)\\.";
 
+    private final Transaction transaction;
     private final CatalogEditor editor;
     private final Snapshot catalog;
     private final List<String> report = new ArrayList<>();
     private final Set<Node> restored = new HashSet<>();
 
-    private CatalogRepair(CatalogEditor editor) {
+    private CatalogRepair(Transaction transaction, CatalogEditor editor) {
+        this.transaction = transaction;
         this.editor = editor;
         this.catalog = editor.original();
     }
 
     /// Runs in a transaction of its own, on the leader. Answers a sentence for each finding.
     public static List<String> run(Database database, CatalogStore store) {
+        return run(database, store, repair -> repair.catalog.objects().forEach(repair::check));
+    }
+
+    /// Keeps queries from using an index whose keys are outdated and cannot be made again.
+    public static void invalidate(Database database, CatalogStore store, int index) {
+        var _ = run(database, store, repair -> repair.invalidate(index));
+    }
+
+    private void invalidate(int oid) {
+        var table = catalog.tableOfIndex(oid);
+        if (table == null) {
+            return;
+        }
+        var draft = new RelationDraft(table);
+        draft.indexes.replaceAll(index -> {
+            var changed = new IndexDraft(index);
+            changed.isValid &= index.oid() != oid || !KeyVersions.isOutdated(index, catalog);
+            return changed.build();
+        });
+        transaction.lockTable(
+                table.oid(), table.key().bytes(), TableLock.SHARE, Transaction.Wait.BLOCK);
+        editor.put(draft.build());
+    }
+
+    private static List<String> run(
+            Database database, CatalogStore store, Consumer<CatalogRepair> work) {
         var session = new SessionCatalog(store);
         while (true) {
             var transaction = database.begin(Transaction.Isolation.READ_COMMITTED, false, 1_000);
@@ -51,8 +81,9 @@ public final class CatalogRepair {
                 var before = session.snapshot(transaction);
                 repair =
                         new CatalogRepair(
+                                transaction,
                                 new CatalogEditor(database, transaction, session, before));
-                before.objects().forEach(repair::check);
+                work.accept(repair);
             } catch (RuntimeException e) {
                 database.rollback(transaction);
                 if (e instanceof CatalogChangedException) {

@@ -34,7 +34,7 @@ public final class DdlExecutor {
     ///
     /// @param index the name of the only index to build; null for all
     public static void reindex(Relation table, @Nullable String index, DdlContext context) {
-        if (!Reindex.concerned(table, index).isEmpty()) {
+        if (!Reindex.concerned(table, index, context.env().catalog()).isEmpty()) {
             run(
                     context,
                     ddl -> {
@@ -52,7 +52,7 @@ public final class DdlExecutor {
             var path = context.env().catalog();
             var before =
                     context.catalog()
-                            .snapshot(transaction)
+                            .current(transaction, context.database())
                             .withSearchPath(path.searchPath(), path.creationNamespace());
             var editor =
                     new CatalogEditor(context.database(), transaction, context.catalog(), before);

@@ -21,6 +21,7 @@ final class IndexDraft {
     String method = "btree";
     Map<String, String> options = Map.of();
     boolean isDeferrable;
+    boolean isValid = true;
 
     IndexDraft(int oid) {
         this.oid = oid;
@@ -40,6 +41,7 @@ final class IndexDraft {
         method = index.method();
         options = index.options();
         isDeferrable = index.isDeferrable();
+        isValid = index.isValid();
     }
 
     Index build() {
@@ -59,7 +61,7 @@ final class IndexDraft {
                 areNullsDistinct,
                 predicate,
                 true,
-                true,
+                isValid,
                 method,
                 options,
                 isDeferrable);

@@ -184,7 +184,7 @@ final class LikeClause {
                             part.areNullsFirst(),
                             part.operatorClass(),
                             part.collation(),
-                            part.keyVersion()));
+                            ddl.keyVersion()));
         }
         var constraint = constraintOf(index);
         int oid = ddl.newOid();

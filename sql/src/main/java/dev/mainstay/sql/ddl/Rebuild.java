@@ -33,11 +33,7 @@ final class Rebuild {
 
     private Relation renumbered(RelationDraft draft) {
         draft.storage = ddl.newOid();
-        draft.indexes.replaceAll(index -> {
-            var changed = new IndexDraft(index);
-            changed.storage = ddl.newOid();
-            return changed.build();
-        });
+        draft.indexes.replaceAll(index -> KeyVersions.renumbered(index, ddl));
         return draft.build();
     }
 

@@ -1,14 +1,18 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.txn.TableLock;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Builds those indexes of a table again that call a user's function. CREATE OR REPLACE FUNCTION
-/// can make their entries wrong, while the entries of other indexes cannot become outdated.
+/// Builds those indexes of a table again whose entries may be wrong: indexes that call a user's
+/// function, which CREATE OR REPLACE FUNCTION can change, and those that [KeyVersions] finds. If no
+/// stored key changes with the version, only the descriptor is written, and readers do not wait.
 final class Reindex {
 
     private final Ddl ddl;
@@ -18,40 +22,74 @@ final class Reindex {
     }
 
     /// @param name of the only index to build; null for all
-    static List<Index> concerned(Relation table, @Nullable String name) {
+    static List<Index> concerned(Relation table, @Nullable String name, CatalogView catalog) {
         return table.indexes().stream()
                 .filter(index -> name == null || index.name().equals(name))
-                .filter(index ->
-                        table.references().stream()
-                                .anyMatch(reference ->
-                                        reference.dependent() == index.oid()
-                                                && reference.catalog() == BuiltIn.CLASS_PROCEDURE))
+                .filter(index -> isSuspect(table, index) || KeyVersions.isOutdated(index, catalog))
                 .toList();
+    }
+
+    private static boolean isSuspect(Relation table, Index index) {
+        return !index.isValid()
+                || table.references().stream()
+                        .anyMatch(reference ->
+                                reference.dependent() == index.oid()
+                                        && reference.catalog() == BuiltIn.CLASS_PROCEDURE);
     }
 
     void run(int oid, @Nullable String name) {
         var table = ddl.view().relation(oid);
-        if (table == null) {
-            return;
+        if (table != null) {
+            run(table, concerned(table, name, ddl.view()));
         }
-        ddl.lock(table, TableLock.ACCESS_EXCLUSIVE);
-        ddl.checkUnused(table, "REINDEX");
-        var outdated = concerned(table, name);
-        var draft = new RelationDraft(table);
-        draft.indexes.replaceAll(index -> outdated.contains(index) ? renumbered(index) : index);
-        var after = draft.build();
-        ddl.put(after);
-        for (var index : after.indexes()) {
-            if (!table.indexes().contains(index)) {
-                ddl.rewrite().fill(ddl.work(), after, index);
-            }
-        }
-        outdated.forEach(index -> ddl.rewrite().discard(ddl.work(), index.storage()));
     }
 
-    private Index renumbered(Index index) {
-        var changed = new IndexDraft(index);
-        changed.storage = ddl.newOid();
-        return changed.build();
+    /// Makes room in all indexes for the labels of an enum that have a fraction.
+    void updateKeysOf(int enumType) {
+        for (var table : List.copyOf(ddl.view().relations())) {
+            var indexes =
+                    table.indexes().stream()
+                            .filter(index -> KeyVersions.hasOldKeysOf(index, enumType, ddl.view()))
+                            .toList();
+            if (!indexes.isEmpty() && table.session() == 0) {
+                run(table, indexes);
+            }
+        }
+    }
+
+    private void run(Relation table, List<Index> indexes) {
+        boolean isSuspect = indexes.stream().anyMatch(index -> isSuspect(table, index));
+        ddl.lock(table, isSuspect ? TableLock.ACCESS_EXCLUSIVE : TableLock.SHARE);
+        ddl.checkUnused(table, "REINDEX");
+        // Index expressions and generated columns may call functions of the table's owner.
+        ddl.backend().runRestricted(table.owner(), () -> build(table, indexes));
+    }
+
+    private void build(Relation table, List<Index> indexes) {
+        var draft = new RelationDraft(table);
+        var wrong = new ArrayList<Index>();
+        for (var index : indexes) {
+            var updated = KeyVersions.updated(index, ddl);
+            if (isSuspect(table, index)
+                    || !ddl.rewrite().hasSameKeys(ddl.work(), table, index, updated)) {
+                wrong.add(index);
+                updated = KeyVersions.renumbered(index, ddl);
+            }
+            draft.indexes.set(table.indexes().indexOf(index), updated);
+        }
+        if (!wrong.isEmpty()) {
+            ddl.lock(table, TableLock.ACCESS_EXCLUSIVE);
+        }
+        if (wrong.stream().anyMatch(Index::holdsRows)) {
+            new Rebuild(ddl).run(table, draft, Map.of());
+            return;
+        }
+        var after = draft.build();
+        ddl.put(after);
+        for (var index : wrong) {
+            var renumbered = after.indexes().get(table.indexes().indexOf(index));
+            ddl.rewrite().fill(ddl.work(), after, renumbered);
+            ddl.rewrite().discard(ddl.work(), index.storage());
+        }
     }
 }

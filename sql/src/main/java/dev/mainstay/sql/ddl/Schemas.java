@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.ObjectStmt.CreateSchemaStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt;
+import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -36,7 +37,15 @@ final class Schemas {
         }
         if (ddl.view().namespace(name) != null || ddl.editor.isTaken('n', 0, name)) {
             var message = "schema \"" + name + "\" already exists";
-            if (!statement.ifNotExists()) {
+            // Rails dumps `ha` as if the application had made it, and creates it when it loads the
+            // dump.
+            var known = ddl.view().namespace(name);
+            boolean isPreinstalled =
+                    known != null
+                            && known.oid() == BuiltIn.HA
+                            && role == null
+                            && statement.schemaElts().isEmpty();
+            if (!statement.ifNotExists() && !isPreinstalled) {
                 throw new SqlException(SqlState.DUPLICATE_SCHEMA, message);
             }
             ddl.notice(SqlState.DUPLICATE_SCHEMA, message + ", skipping");

@@ -23,6 +23,9 @@ public interface TableRewrite {
     /// Makes the entries of a new index: 23505 `could not create unique index "…"`.
     void fill(Work work, Relation table, Relation.Index index);
 
+    /// Whether every row has the same key in an index and in another version of that index.
+    boolean hasSameKeys(Work work, Relation table, Relation.Index index, Relation.Index other);
+
     /// Checks all rows against a CHECK or a foreign key: 23514 `check constraint "…" of relation
     /// "…" is violated by some row`, 23503.
     void check(Work work, Relation table, Relation.Constraint constraint);

@@ -114,6 +114,9 @@ final class Types {
         var labels = added(type, statement);
         if (labels != null) {
             ddl.put(withLabels(type, labels));
+            if (labels.stream().anyMatch(label -> !label.fraction().isEmpty())) {
+                new Reindex(ddl).updateKeysOf(type.oid());
+            }
         }
     }
 
@@ -146,7 +149,7 @@ final class Types {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT, "enum label \"" + name + "\" already exists");
         }
-        labels.set(at, new EnumValue(labels.get(at).oid(), labels.get(at).order(), name));
+        labels.set(at, labels.get(at).renamed(name));
         return labels;
     }
 
@@ -182,31 +185,10 @@ final class Types {
             }
             at += statement.newValIsAfter() ? 1 : 0;
         }
-        labels.add(at, new EnumValue(ddl.newOid(), order(labels, at), name));
+        var before = at == 0 ? null : labels.get(at - 1);
+        var after = at == labels.size() ? null : labels.get(at);
+        labels.add(at, EnumValue.between(before, after, ddl.newOid(), name));
         return labels;
-    }
-
-    /// Between its neighbours, whose values are stored in tables and never change.
-    private static float order(List<EnumValue> labels, int at) {
-        if (labels.isEmpty()) {
-            return 1;
-        }
-        if (at == labels.size()) {
-            return labels.getLast().order() + 1;
-        }
-        float after = labels.get(at).order();
-        if (at == 0) {
-            return after - 1;
-        }
-        float before = labels.get(at - 1).order();
-        float middle = (before + after) / 2;
-        if (middle <= before || middle >= after) {
-            throw new SqlException(
-                    SqlState.PROGRAM_LIMIT_EXCEEDED,
-                    "no room for another enum label between \"%s\" and \"%s\""
-                            .formatted(labels.get(at - 1).label(), labels.get(at).label()));
-        }
-        return middle;
     }
 
     void create(CompositeTypeStmt statement) {

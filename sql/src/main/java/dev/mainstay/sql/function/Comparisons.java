@@ -8,6 +8,7 @@ import static dev.mainstay.sql.function.Arguments.row;
 import static dev.mainstay.sql.function.Arguments.text;
 
 import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Texts;
 import dev.mainstay.sql.type.Types;
@@ -72,9 +73,7 @@ public final class Comparisons {
     }
 
     private static int enums(Object a, Object b) {
-        return Float.compare(
-                ((dev.mainstay.sql.type.EnumValue) a).order(),
-                ((dev.mainstay.sql.type.EnumValue) b).order());
+        return ((EnumValue) a).compareTo((EnumValue) b);
     }
 
     private static void registerNumbers(Builtins builtins) {

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Inet;
@@ -30,7 +31,8 @@ public interface KeyForm {
     /// Returns the form of a type; 0A000 if it has no order.
     ///
     /// @param version of the index's keys. Version 0 drops the blanks before a final line break of
-    ///   a `char(n)`, and sorts arrays by the first lower bound before the second length.
+    ///   a `char(n)`, sorts arrays by the first lower bound before the second length, and lacks the
+    ///   fraction of an enum label.
     static KeyForm of(PgType type, int version) {
         var form = find(type, version);
         if (form == null) {
@@ -44,7 +46,7 @@ public interface KeyForm {
             return (sink, value) -> array(sink, (PgArray) value, version);
         }
         if (type.kind() == 'e') {
-            return (sink, value) -> sink.int4(ordered(((EnumValue) value).order()));
+            return (sink, value) -> label(sink, (EnumValue) value, version);
         }
         if (type.kind() == 'c' || type.oid() == Oids.RECORD) {
             return (sink, value) -> record(sink, (PgRecord) value, version);
@@ -117,6 +119,18 @@ public interface KeyForm {
         };
     }
 
+    private static void label(KeySink sink, EnumValue value, int version) {
+        sink.int4(ordered(value.order()));
+        if (version > 0) {
+            text(sink, value.fraction());
+        } else if (!value.fraction().isEmpty()) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "an index is too old for enum label \"" + value.label() + "\"")
+                    .withHint("REINDEX the table.");
+        }
+    }
+
     private static void text(KeySink sink, Object value) {
         sink.escaped(((String) value).getBytes(StandardCharsets.UTF_8));
     }
@@ -156,7 +170,8 @@ public interface KeyForm {
             nullable(sink, form, element);
         }
         sink.int1(0).int4(array.dimensions());
-        for (int i = 0; version > 0 && i < array.dimensions(); i++) {
+        // With one dimension both versions have the same keys, so most indexes need no rebuild.
+        for (int i = 0; version > 0 && array.dimensions() > 1 && i < array.dimensions(); i++) {
             sink.int4(array.lengths()[i]);
         }
         for (int i = 0; i < array.dimensions(); i++) {

@@ -154,9 +154,11 @@ final class Context {
         return transaction == null ? error : InnerCommits.explain(error, transaction);
     }
 
-    /// See [dev.mainstay.sql.txn.TablesInUse#renewView].
+    /// See [dev.mainstay.sql.txn.TablesInUse#renewView]. With a fixed snapshot only the catalog is
+    /// renewed.
     boolean renewView() {
-        boolean isRenewed = !isViewFixed && transaction().tables().renewView();
+        boolean isRenewed =
+                !isViewFixed && (transaction().tables().renewView() || block.isSnapshotFixed());
         if (isRenewed) {
             env.forgetCatalog();
         }

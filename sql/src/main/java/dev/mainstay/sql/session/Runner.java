@@ -97,8 +97,25 @@ final class Runner {
         return plan;
     }
 
+    /// These commands read nothing, but PostgreSQL takes the transaction's snapshot for them.
+    private void fixSnapshot(SessionStmt statement) {
+        boolean takesSnapshot =
+                statement instanceof SessionStmt.DeallocateStmt
+                        || statement instanceof SessionStmt.ClosePortalStmt
+                        || statement instanceof SessionStmt.DiscardStmt
+                        || statement instanceof SessionStmt.LoadStmt
+                        || statement instanceof SessionStmt.PrepareStmt;
+        if (takesSnapshot && context.block.isOpen()) {
+            if (context.block.isSnapshotKept() && !context.block.isSnapshotFixed()) {
+                context.beginStatement(true);
+            }
+            context.block.use();
+        }
+    }
+
     private Running session(
             Compiled compiled, SessionStmt statement, @Nullable Object[] arguments) {
+        fixSnapshot(statement);
         return switch (statement) {
             case SessionStmt.TransactionStmt transaction -> transactions.run(transaction);
             case SessionStmt.VariableSetStmt set -> settings.set(set);

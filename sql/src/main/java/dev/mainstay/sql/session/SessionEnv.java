@@ -80,7 +80,7 @@ final class SessionEnv implements Env {
             if (transaction == null) {
                 throw new IllegalStateException("no statement has begun");
             }
-            known = path.apply(context.catalog.snapshot(transaction));
+            known = path.apply(context.catalog.current(transaction, context.node.database()));
             view = known;
         }
         return known;

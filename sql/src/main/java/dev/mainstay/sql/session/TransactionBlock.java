@@ -211,6 +211,11 @@ final class TransactionBlock {
         hasSnapshot = true;
     }
 
+    /// Whether the isolation level keeps the first snapshot.
+    boolean isSnapshotKept() {
+        return level() != Isolation.READ_COMMITTED;
+    }
+
     /// Whether later statements see no newer state than the present one.
     boolean isSnapshotFixed() {
         return hasSnapshot && level() != Isolation.READ_COMMITTED;

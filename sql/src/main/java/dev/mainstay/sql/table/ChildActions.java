@@ -346,7 +346,7 @@ final class ChildActions {
     private static @Nullable IndexKeys index(TableLayout layout, List<Integer> columns) {
         for (var index : layout.table().indexes()) {
             var parts = index.parts();
-            if (index.isReady() && index.predicate() == null && parts.size() >= columns.size()) {
+            if (index.isValid() && index.predicate() == null && parts.size() >= columns.size()) {
                 var first = parts.subList(0, columns.size());
                 if (columns.stream().allMatch(c -> first.stream().anyMatch(p -> p.column() == c))) {
                     return layout.keys(index.oid());

@@ -16,6 +16,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Cursor;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -132,6 +133,34 @@ public final class StoredRewrite implements TableRewrite {
                         }
                         transaction.put(entry.key(), entry.value());
                     });
+        }
+    }
+
+    @Override
+    public boolean hasSameKeys(
+            Work work, Relation table, Relation.Index index, Relation.Index other) {
+        try (var execution = execution(work)) {
+            var rules = work.env().service(TableRules.class).of(table);
+            var entries =
+                    new EntryMaker(
+                            new IndexKeys(index, index.storage(), execution::type),
+                            rules,
+                            execution);
+            var otherKeys = new IndexKeys(other, index.storage(), execution::type);
+            boolean[] isSame = {true};
+            forEach(
+                    table,
+                    execution,
+                    (key, row) -> {
+                        if (isSame[0] && entries.covers(row)) {
+                            @Nullable Object[] values = entries.values(row);
+                            isSame[0] =
+                                    Arrays.equals(
+                                            entries.keys().entry(values, key).key(),
+                                            otherKeys.entry(values, key).key());
+                        }
+                    });
+            return isSame[0];
         }
     }
 

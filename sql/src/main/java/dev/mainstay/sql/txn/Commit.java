@@ -72,7 +72,7 @@ final class Commit {
     }
 
     private void propose(Effects effects, Function<Effects, Answer> log) {
-        if (transaction.isLocal()) {
+        if (transaction.recency().isLocal()) {
             replica.replay().checkIsNewest();
         }
         for (int i = 1; ; i++) {

@@ -17,6 +17,9 @@ public enum Feature {
 
     /// A domain lists the objects that its default and checks name.
     DOMAIN_REFERENCES(3, "a dependency of a domain"),
+
+    /// An enum label between two whose sort orders have no `float` between them.
+    ENUM_FRACTIONS(3, "another enum label in this place"),
     ;
 
     /// The newest format that this build reads. A new feature takes this number until a build with

@@ -27,4 +27,9 @@ public record Recency(Mode mode, long staleMillis, WhenStale whenStale, long lsn
         /// Whatever this node has.
         LOCAL
     }
+
+    /// Whether reads see what this node happens to have.
+    boolean isLocal() {
+        return mode == Mode.LOCAL;
+    }
 }

@@ -105,7 +105,9 @@ final class StoreTransaction implements Transaction {
         if (views.hasBegun() && isolation != Isolation.READ_COMMITTED) {
             views.show(command);
         } else {
-            views.begin(isProven || isLocal() ? replica.open(recency) : replica.open(), command);
+            views.begin(
+                    isProven || recency.isLocal() ? replica.open(recency) : replica.open(),
+                    command);
 
             tables.noteSnapshot();
         }
@@ -126,11 +128,6 @@ final class StoreTransaction implements Transaction {
     @Override
     public int lastCommand() {
         return command;
-    }
-
-    /// Whether it reads what this node happens to have.
-    boolean isLocal() {
-        return recency.mode() == Recency.Mode.LOCAL;
     }
 
     /// Sees another one's state, before its first statement.
@@ -337,6 +334,11 @@ final class StoreTransaction implements Transaction {
     @Override
     public void setRecency(Recency recency) {
         this.recency = recency;
+    }
+
+    @Override
+    public Recency recency() {
+        return recency;
     }
 
     @Override

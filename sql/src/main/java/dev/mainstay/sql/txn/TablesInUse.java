@@ -116,6 +116,11 @@ public final class TablesInUse {
                 == Reliance.revision(replica.record(descriptor));
     }
 
+    /// Whether the transaction has written or deleted a catalog object.
+    public boolean hasWritten(byte[] key) {
+        return transaction.hasWritten(key);
+    }
+
     /// A statement has just taken a snapshot.
     void noteSnapshot() {
         isLockNewer = false;

@@ -90,6 +90,8 @@ public interface Transaction {
     /// How new views are from now on; [Recency#STRICT] until then.
     void setRecency(Recency recency);
 
+    Recency recency();
+
     void nextCommand();
 
     /// The number of the present statement's command.

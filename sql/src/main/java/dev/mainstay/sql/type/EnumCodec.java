@@ -75,7 +75,7 @@ public final class EnumCodec implements Codec {
 
     @Override
     public int compare(Object a, Object b) {
-        return Float.compare(((EnumValue) a).order(), ((EnumValue) b).order());
+        return ((EnumValue) a).compareTo((EnumValue) b);
     }
 
     @Override

@@ -1,4 +1,46 @@
 package dev.mainstay.sql.type;
 
-/// A value of an enum type. Sorts by `order`.
-public record EnumValue(int oid, float order, String label) {}
+import org.jspecify.annotations.Nullable;
+
+/// A value of an enum type. It sorts by `order` and then by `fraction`. Neither ever changes,
+/// because index keys and running statements hold them.
+///
+/// @param fraction binary digits that end with 1; empty unless the label was added where no `float`
+///   was left between its neighbours
+public record EnumValue(int oid, float order, String fraction, String label)
+        implements Comparable<EnumValue> {
+
+    public EnumValue(int oid, float order, String label) {
+        this(oid, order, "", label);
+    }
+
+    /// A new label between two neighbours; null stands for an end of the list.
+    public static EnumValue between(
+            @Nullable EnumValue before, @Nullable EnumValue after, int oid, String label) {
+        if (after == null) {
+            return new EnumValue(oid, before == null ? 1 : before.order + 1, label);
+        }
+        if (before == null) {
+            return new EnumValue(oid, after.order - 1, label);
+        }
+        float middle = (before.order + after.order) / 2;
+        if (middle > before.order && middle < after.order) {
+            return new EnumValue(oid, middle, label);
+        }
+        var fraction =
+                before.order == after.order && after.fraction.startsWith(before.fraction)
+                        ? after.fraction.substring(0, after.fraction.length() - 1) + "01"
+                        : before.fraction + "1";
+        return new EnumValue(oid, before.order, fraction, label);
+    }
+
+    public EnumValue renamed(String name) {
+        return new EnumValue(oid, order, fraction, name);
+    }
+
+    @Override
+    public int compareTo(EnumValue other) {
+        int byOrder = Float.compare(order, other.order);
+        return byOrder != 0 ? byOrder : fraction.compareTo(other.fraction);
+    }
+}

@@ -18,7 +18,7 @@ record Request(Map<Integer, @Nullable Object> pins, Env env, Consumer<@Nullable 
     }
 
     CatalogView catalog() {
-        return env.catalog();
+        return env.catalog().ofSnapshot();
     }
 
     void add(Cells cells) {

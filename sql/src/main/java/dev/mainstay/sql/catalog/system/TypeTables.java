@@ -141,12 +141,17 @@ final class TypeTables {
     static void labels(Request request) {
         for (var object : request.catalog().objects()) {
             if (object instanceof UserType type && request.wants(2, type.oid())) {
+                // PostgreSQL renumbers the labels when no float is left between two of them.
+                boolean isRenumbered =
+                        type.labels().stream().anyMatch(label -> !label.fraction().isEmpty());
+                int position = 0;
                 for (var label : type.labels()) {
+                    position++;
                     request.add(
                             new Cells(4)
                                     .oid(label.oid())
                                     .oid(type.oid())
-                                    .real(label.order())
+                                    .real(isRenumbered ? position : label.order())
                                     .text(label.label()));
                 }
             }

@@ -21,12 +21,13 @@ public final class EnumFunctions {
                 .one("enum_last", (call, _) -> labels(call).getLast())
                 .one("enum_range_all", (call, _) -> range(call, null, null))
                 .two("enum_range_bounds", (call, a, b) -> range(call, (EnumValue) a, (EnumValue) b))
-                .two("enum_larger", (_, a, b) -> order(a) > order(b) ? a : b)
-                .two("enum_smaller", (_, a, b) -> order(a) < order(b) ? a : b);
+                .two("enum_larger", (_, a, b) -> compare(a, b) > 0 ? a : b)
+                .two("enum_smaller", (_, a, b) -> compare(a, b) < 0 ? a : b);
     }
 
-    private static float order(@Nullable Object value) {
-        return ((EnumValue) Objects.requireNonNull(value)).order();
+    private static int compare(@Nullable Object a, @Nullable Object b) {
+        return ((EnumValue) Objects.requireNonNull(a))
+                .compareTo((EnumValue) Objects.requireNonNull(b));
     }
 
     private static List<EnumValue> labels(Call call) {
@@ -43,8 +44,8 @@ public final class EnumFunctions {
     private static PgArray range(Call call, @Nullable EnumValue from, @Nullable EnumValue to) {
         var found =
                 labels(call).stream()
-                        .filter(label -> from == null || label.order() >= from.order())
-                        .filter(label -> to == null || label.order() <= to.order())
+                        .filter(label -> from == null || label.compareTo(from) >= 0)
+                        .filter(label -> to == null || label.compareTo(to) <= 0)
                         .toArray();
         return PgArray.of(((ArrayCodec) call.resultType().codec()).element(), found);
     }

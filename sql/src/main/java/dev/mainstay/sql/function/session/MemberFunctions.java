@@ -78,7 +78,7 @@ public final class MemberFunctions {
     }
 
     private static String start(String join) {
-        return "bin/mainstay server --config FILE --join " + join;
+        return "mainstay server --config FILE --join " + join;
     }
 
     private static Object promote(Call call, @Nullable Object name) {

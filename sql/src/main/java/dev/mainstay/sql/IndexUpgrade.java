@@ -1,0 +1,110 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.CatalogRepair;
+import dev.mainstay.sql.ddl.KeyVersions;
+import dev.mainstay.sql.deparse.Identifiers;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.Client;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Runs REINDEX on the indexes that [KeyVersions] finds, each in a transaction of its own. An index
+/// that cannot be built, usually because of duplicates, is marked invalid, so that no query uses
+/// it. Runs on the leader, once every member reads the new keys.
+public final class IndexUpgrade {
+
+    /// The classes of errors that a later try may not meet.
+    private static final Set<String> TRANSIENT = Set.of("08", "25", "40", "53", "55", "57", "72");
+
+    /// The short lock timeout keeps clients from queueing behind a REINDEX that waits.
+    private static final Map<String, String> SETTINGS =
+            Map.of(
+                    "application_name", "mainstay index upgrade",
+                    "lock_timeout", "1s",
+                    "statement_timeout", "0",
+                    "default_transaction_isolation", "read committed",
+                    "default_transaction_read_only", "off");
+
+    private final Database database;
+    private final Sessions sessions;
+    private final Client client;
+
+    /// The epoch of the last catalog without outdated indexes.
+    private long cleanEpoch = -1;
+
+    public IndexUpgrade(Database database, Sessions sessions, Client client) {
+        this.database = database;
+        this.sessions = sessions;
+        this.client = client;
+    }
+
+    /// Whether [#run] has work. One thread.
+    public boolean isNeeded() {
+        var catalog = sessions.look();
+        if (catalog.epoch() != cleanEpoch && outdated(catalog).isEmpty()) {
+            cleanEpoch = catalog.epoch();
+        }
+        return catalog.epoch() != cleanEpoch;
+    }
+
+    private static List<Relation.Index> outdated(CatalogView catalog) {
+        return catalog.relations().stream()
+                .filter(table -> table.session() == 0)
+                .flatMap(table -> table.indexes().stream())
+                .filter(index -> index.isValid() && KeyVersions.isOutdated(index, catalog))
+                .toList();
+    }
+
+    /// Tries each index once, and reports a sentence about each.
+    public void run(Consumer<String> report) {
+        var catalog = sessions.look();
+        for (var index : outdated(catalog)) {
+            var table = Objects.requireNonNull(catalog.tableOfIndex(index.oid()));
+            var schema = catalog.namespace(table.namespace());
+            if (schema != null) {
+                var name = Identifiers.quote(schema.name(), index.name());
+                report.accept("index " + name + upgrade(index, name, catalog));
+            }
+        }
+    }
+
+    private String upgrade(Relation.Index index, String name, CatalogView catalog) {
+        try {
+            execute("REINDEX INDEX " + name, catalog);
+            return " has the new form of keys";
+        } catch (SqlException e) {
+            if (TRANSIENT.contains(e.code().substring(0, 2))
+                    || sessions.look().tableOfIndex(index.oid()) == null
+                    || e.code().equals("42P01")) {
+                return " still has the old form of keys, and is tried again: " + e.getMessage();
+            }
+            CatalogRepair.invalidate(database, new CatalogStore(), index.oid());
+            return " is invalid, and queries do not use it until REINDEX succeeds: "
+                    + e.getMessage();
+        }
+    }
+
+    private void execute(String statement, CatalogView catalog) {
+        var superuser = Objects.requireNonNull(catalog.role(BuiltIn.SUPERUSER));
+        var login = new Login(superuser.name(), true, BuiltIn.DATABASE_NAME);
+        try (var session = sessions.open(login, client)) {
+            session.begin(catalog, superuser, SETTINGS);
+            try {
+                session.query(statement);
+                session.sync();
+            } catch (SqlException e) {
+                throw session.fail(e);
+            }
+        }
+    }
+}

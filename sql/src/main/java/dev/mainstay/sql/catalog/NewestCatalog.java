@@ -1,0 +1,120 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The newest catalog for a transaction whose rows are those of an older snapshot. Functions,
+/// types, views, roles and privileges are the newest, as in PostgreSQL. The descriptor of a table
+/// that has changed is adjusted, so that it tells the truth about the snapshot's rows. Such a
+/// descriptor serves reads only: writes and DDL find its newer revision and fail with 40001.
+final class NewestCatalog {
+
+    /// No table has this storage number. The snapshot may hold a part of the rows under a newer
+    /// table's own number, since loads store rows before they commit.
+    private static final int NO_ROWS = -2;
+
+    private NewestCatalog() {}
+
+    static Map<Key, CatalogObject> over(Snapshot seen, Snapshot newest) {
+        var objects = new HashMap<>(newest.byKey());
+        for (var object : newest.byKey().values()) {
+            if (object instanceof Relation table && table.storage() != 0) {
+                var old = seen.relation(table.oid());
+                if (table.sequence() == null && !table.equals(old)) {
+                    objects.put(
+                            table.key(), old == null ? empty(table) : adjusted(table, old, newest));
+                }
+            }
+        }
+        return objects;
+    }
+
+    private static Relation adjusted(Relation table, Relation old, Snapshot newest) {
+        if (table.storage() == old.storage()) {
+            return with(table, table.storage(), columns(table, old), indexes(table, old));
+        }
+        // After TRUNCATE or a rewrite the old rows are read, if the newest catalog can decode them.
+        // Otherwise the table is empty, as it is in PostgreSQL after every rewrite.
+        for (var column : old.columns()) {
+            boolean isReadable =
+                    column.isDropped()
+                            || (newest.type(column.type()) != null
+                                    && column.name().equals(table.column(column.number()).name()));
+            if (!isReadable) {
+                return empty(table);
+            }
+        }
+        var indexes =
+                old.indexes().stream()
+                        .map(index -> isPlain(index) ? index : index.unusable(index.storage()))
+                        .toList();
+        return with(table, old.storage(), old.columns(), indexes);
+    }
+
+    /// The stored SQL of other indexes may name what has been renamed since.
+    private static boolean isPlain(Index index) {
+        return index.predicate() == null
+                && index.parts().stream().allMatch(part -> part.expression() == null);
+    }
+
+    private static Relation empty(Relation table) {
+        var indexes = table.indexes().stream().map(index -> index.unusable(NO_ROWS)).toList();
+        return with(table, NO_ROWS, table.columns(), indexes);
+    }
+
+    /// The planner must not rely on a NOT NULL that is newer than the rows.
+    private static List<Column> columns(Relation table, Relation old) {
+        var columns = new ArrayList<>(table.columns());
+        columns.replaceAll(column ->
+                column.number() <= old.columns().size() && old.column(column.number()).isNotNull()
+                        ? column
+                        : column.nullable());
+        return List.copyOf(columns);
+    }
+
+    /// The snapshot lacks the entries of a newer index.
+    private static List<Index> indexes(Relation table, Relation old) {
+        return table.indexes().stream()
+                .map(index ->
+                        old.indexes().stream().anyMatch(known -> hasSameEntries(known, index))
+                                ? index
+                                : index.unusable(index.storage()))
+                .toList();
+    }
+
+    private static boolean hasSameEntries(Index old, Index index) {
+        return old.isValid()
+                && old.storage() == index.storage()
+                && old.parts().equals(index.parts());
+    }
+
+    private static Relation with(
+            Relation table, int storage, List<Column> columns, List<Index> indexes) {
+        return new Relation(
+                table.oid(),
+                table.namespace(),
+                table.name(),
+                table.kind(),
+                table.owner(),
+                columns,
+                indexes,
+                table.constraints(),
+                storage,
+                table.definition(),
+                table.sequence(),
+                table.rowType(),
+                table.rowArrayType(),
+                table.session(),
+                table.isUnlogged(),
+                table.isPopulated(),
+                table.options(),
+                table.version(),
+                table.references(),
+                table.triggers());
+    }
+}

@@ -1,0 +1,124 @@
+package dev.mainstay.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.StoreDatabase;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Indexes that were made before the upgrade to format 3, whose keys have version 0.
+class IndexUpgradeTest {
+
+    private final MemoryReplica replica = new MemoryReplica();
+    private final StoreDatabase database = replica.newDatabase();
+    private final Sessions sessions =
+            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 10);
+    private final TextClient client = new TextClient();
+    private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
+    private final IndexUpgrade upgrade = new IndexUpgrade(database, sessions, new TextClient());
+
+    @AfterEach
+    void close() {
+        session.close();
+        sessions.close();
+    }
+
+    private String ask(String text) {
+        return client.ask(session, text);
+    }
+
+    private List<String> upgradeAfter(String text) {
+        replica.setFormat(2);
+        assertThat(ask(text + "; set enable_seqscan = off")).doesNotContain("!");
+        replica.setFormat(Feature.NEWEST_FORMAT);
+        var report = new ArrayList<String>();
+        upgrade.run(report::add);
+        assertThat(upgrade.isNeeded()).isFalse();
+        return report;
+    }
+
+    @Test
+    void misplacedRows_areFound() {
+        upgradeAfter(
+                """
+                create table t (c char(3) primary key, a int[] unique);
+                insert into t values (E'a \\n', '{{{1,2}}}'), ('b', '[0:0][1:2][1:1]={{{1},{2}}}');
+                alter table t add check (c = 'z') not valid;
+                create domain code as char(3); create type pair as (c code);
+                create table u (p pair); create index on u (p); insert into u values (row(E'a \\n'))
+                """);
+
+        assertThat(ask("select count(*) from t where c = E'a\\n'")).startsWith("0\n");
+        assertThat(ask("select count(*) from t where c = E'a \\n '")).startsWith("1\n");
+        assertThat(ask("select a from t where a > '{}' order by a")).startsWith("{{{1,2}}}\n");
+        assertThat(ask("select count(*) from u where p = row(E'a\\n')::pair")).startsWith("0\n");
+    }
+
+    @Test
+    void soundKeys_stayWhereTheyAre() {
+        upgradeAfter(
+                """
+                create table t (c char(3) primary key, a int[] unique);
+                insert into t values ('a', '{1,2}');
+                create table was as select relfilenode from pg_class where relname = 't'
+                """);
+
+        assertThat(ask("select c from t where a = '{1,2}'")).startsWith("a");
+        assertThat(ask("select relname from pg_class natural join was")).startsWith("t\n");
+        assertThat(ask("insert into t values (E'a \\n'), (E'a\\n')")).isEqualTo("INSERT 0 2\n");
+    }
+
+    @Test
+    void anIndexWithDuplicates_isInvalid_untilReindexSucceeds() {
+        var report =
+                upgradeAfter(
+                        """
+                        create table t (id int, c bpchar unique);
+                        insert into t values (1, E'a \\n'), (2, E'a \\n ')
+                        """);
+        var isValid = "select indisvalid from pg_index where indrelid = 't'::regclass";
+
+        assertThat(report).singleElement().asString().startsWith("index public.t_c_key is invalid");
+        assertThat(ask(isValid)).startsWith("f\n");
+        assertThat(ask("select count(*) from t where c = E'a \\n'")).startsWith("2\n");
+        assertThat(ask("delete from t where id = 2; reindex table t")).doesNotContain("!");
+        assertThat(ask(isValid)).startsWith("t\n");
+    }
+
+    @Test
+    void anEnum_takesAnyNumberOfLabelsInOneGap_alsoUnderOldIndexes() {
+        upgradeAfter(
+                """
+                create type e as enum ('a', 'z'); create table t (v e primary key, w e);
+                create index on t (w desc, v); insert into t values ('a', 'a'), ('z', 'z')
+                """);
+        var labels = new ArrayList<>(List.of("a", "z"));
+        var random = new Random(1);
+        for (int i = 0, at = 1; i < 80; i++, at += random.nextInt(2)) {
+            assertThat(ask("alter type e add value 'l%d' before '%s'".formatted(i, labels.get(at))))
+                    .isEqualTo("ALTER TYPE\n");
+            ask("insert into t values ('l%d', 'l%d')".formatted(i, i));
+            labels.add(at, "l" + i);
+        }
+
+        for (var query :
+                List.of(
+                        "select v from t order by v",
+                        "select w from t where w >= 'a' order by w, v desc",
+                        "select v::text::e from t order by 1",
+                        "select unnest(enum_range(null::e))",
+                        "select enumlabel from pg_enum order by enumsortorder, oid desc")) {
+            assertThat(ask(query)).as(query).isEqualTo(String.join("\n", labels) + "\nSELECT 82\n");
+        }
+        assertThat(ask("select w from t where w = 'l70'")).isEqualTo("l70\nSELECT 1\n");
+    }
+}
