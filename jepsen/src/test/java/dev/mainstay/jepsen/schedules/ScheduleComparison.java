@@ -240,10 +240,7 @@ final class ScheduleComparison {
             if (history.mayFailSerialization(session) && other.isError("40001")) {
                 return Optional.of(Accepted.STRICTER_SERIALIZABLE);
             }
-            var isOfFreedKey =
-                    other.message().contains("was freed")
-                            || (other.message().contains("concurrent delete")
-                                    && latestStep(session).text().contains("on conflict"));
+            var isOfFreedKey = other.message().contains("was freed");
             if (other.isError("40001") && isOfFreedKey && history.overlapsCommit(session)) {
                 return Optional.of(Accepted.STRICTER_REUSE_OF_KEY);
             }

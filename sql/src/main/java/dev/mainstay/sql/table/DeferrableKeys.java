@@ -54,7 +54,8 @@ final class DeferrableKeys {
         var from = keys.prefix(new KeySink(), values, values.length).toByteArray();
         transaction.lock(from, Strength.UPDATE, Transaction.Wait.BLOCK);
         for (var rows = rows(from); rows.size() > 1; ) {
-            rows.forEach(row -> transaction.awaitLock(row.bytes(), Strength.KEY_SHARE));
+            rows.forEach(row ->
+                    transaction.writerLocks().awaitOwnerOfKey(row.bytes(), Strength.KEY_SHARE));
             var left = rows(from);
             if (left.equals(rows)) {
                 throw violations.duplicate(keys.index(), values);

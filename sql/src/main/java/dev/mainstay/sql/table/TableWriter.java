@@ -11,6 +11,7 @@ import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import java.util.ArrayList;
@@ -284,10 +285,15 @@ final class TableWriter {
             if (isRebuilding) {
                 return owner;
             }
+            // With a fixed snapshot the lock fails for a changed row, which may have left the key.
+            if (lock == null || transaction.isolation() != Isolation.READ_COMMITTED) {
+                transaction.writerLocks().awaitOwnerOfKey(owner, Strength.EXISTENCE);
+                if (lock != null && !Arrays.equals(owner, present(keys, key))) {
+                    continue;
+                }
+            }
             if (lock != null) {
                 transaction.lock(owner, lock, Wait.BLOCK);
-            } else {
-                transaction.awaitLock(owner, Strength.EXISTENCE);
             }
             if (Arrays.equals(owner, present(keys, key))) {
                 return owner;

@@ -59,6 +59,16 @@ public final class WriterLocks {
         return true;
     }
 
+    /// Waits for a transaction that writes the row which has a wanted unique key. Unlike
+    /// [Transaction#awaitLock], this is no conflict if the row is gone by then.
+    public void awaitOwnerOfKey(byte[] row, Strength strength) {
+        if (!isOwn.test(row)) {
+            transaction.checkCancelled();
+            var request = new LockRequest(Key.wrap(row), strength.mode());
+            locks.passThrough(request.key(), () -> locks.take(request, Wait.BLOCK));
+        }
+    }
+
     /// Whether a stored key is hidden by the snapshot of REPEATABLE READ or SERIALIZABLE.
     public boolean isAfterSnapshot(byte[] key) {
         return hasFixedSnapshot() && !isOwn.test(key) && transaction.getCommitted(key) == null;
