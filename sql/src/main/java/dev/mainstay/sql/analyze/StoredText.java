@@ -5,20 +5,22 @@ import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Expressions that the catalog keeps as SQL: defaults, checks, what indexes and generated columns
 /// compute.
 final class StoredText {
 
-    /// Those of built-in functions, by text: a few dozen.
-    private static final Map<String, Expression> DEFAULTS = new ConcurrentHashMap<>();
+    private static final long CACHED_BYTES_MAX = 2 << 20;
+
+    /// The parsed defaults of parameters, by their text.
+    private static final BoundedCache<String, Expression> DEFAULTS =
+            new BoundedCache<>(CACHED_BYTES_MAX);
 
     private StoredText() {}
 
@@ -26,7 +28,11 @@ final class StoredText {
     static Expr defaultOf(Analysis analysis, Procedure procedure, int parameter) {
         int first = procedure.argumentTypes().size() - procedure.defaults().size();
         var text = procedure.defaults().get(parameter - first);
-        var parsed = DEFAULTS.computeIfAbsent(text, Parser::parseExpression);
+        var parsed = DEFAULTS.get(text);
+        if (parsed == null) {
+            parsed = Parser.parseExpression(text);
+            DEFAULTS.put(text, parsed);
+        }
         var value = Expressions.analyze(new Scope(analysis.ofStoredText(), null), parsed);
         int type = procedure.argumentTypes().get(parameter);
         // What PostgreSQL's own functions say fits.

@@ -13,8 +13,18 @@ public final class PastCatalogs {
 
     private static final int KEPT = 8;
 
+    /// Older catalogs are dropped beyond this size. A reader needs the two around a change at once.
+    private static final long BYTES_MAX = 32 << 20;
+
+    private static final int KEPT_MIN = 2;
+
+    /// A decoded object takes about so many times its stored bytes.
+    private static final int DECODED_FACTOR = 4;
+
+    private record Loaded(Snapshot catalog, long bytes) {}
+
     /// Guarded by itself.
-    private final Deque<Snapshot> kept = new ArrayDeque<>();
+    private final Deque<Loaded> kept = new ArrayDeque<>();
 
     /// @param present is taken if it is that of the revision
     public CatalogView at(ReadView view, long revision, CatalogView present) {
@@ -25,19 +35,21 @@ public final class PastCatalogs {
         }
         synchronized (kept) {
             for (var known : kept) {
-                if (known.epoch() == epoch) {
-                    return known;
+                if (known.catalog.epoch() == epoch) {
+                    return known.catalog;
                 }
             }
         }
         var loaded = load(view, revision, epoch);
         synchronized (kept) {
-            if (kept.size() == KEPT) {
+            kept.addFirst(loaded);
+            while (kept.size() > KEPT
+                    || (kept.size() > KEPT_MIN
+                            && kept.stream().mapToLong(Loaded::bytes).sum() > BYTES_MAX)) {
                 kept.removeLast();
             }
-            kept.addFirst(loaded);
         }
-        return loaded;
+        return loaded.catalog;
     }
 
     /// The same with the search path of a new session.
@@ -45,8 +57,9 @@ public final class PastCatalogs {
         return ((Snapshot) catalog).withSearchPath(Snapshot.FIRST_PATH, BuiltIn.PUBLIC);
     }
 
-    private static Snapshot load(ReadView view, long revision, long epoch) {
+    private static Loaded load(ReadView view, long revision, long epoch) {
         var objects = new HashMap<Key, CatalogObject>(BuiltIn.all());
+        long[] stored = {0};
         view.scan(
                 new KeyRange(CatalogKeys.OBJECTS, CatalogKeys.OBJECTS_END),
                 revision,
@@ -57,9 +70,10 @@ public final class PastCatalogs {
                         objects.remove(key);
                     } else {
                         objects.put(key, object);
+                        stored[0] += key.bytes().length + version.value().length;
                     }
                     return true;
                 });
-        return Snapshot.of(objects, epoch);
+        return new Loaded(Snapshot.of(objects, epoch), DECODED_FACTOR * stored[0]);
     }
 }

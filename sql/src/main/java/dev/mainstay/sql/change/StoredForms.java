@@ -2,19 +2,25 @@ package dev.mainstay.sql.change;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.memory.CacheBudget;
 import dev.mainstay.sql.table.Layouts;
+import dev.mainstay.sql.type.PgType;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// The tables of one state of the catalog by the numbers under which their rows lie. Any thread.
 final class StoredForms {
 
+    /// An estimate of what a form and its layout take for the table, and for each column.
+    private static final int PART_BYTES = 512;
+
     private final CatalogView catalog;
     private final Layouts layouts;
     private final Map<Integer, Relation> tables = new HashMap<>();
-    private final Map<Integer, TableForm> forms = new ConcurrentHashMap<>();
+    private final Map<Integer, CacheBudget.Slot<TableForm>> forms = new ConcurrentHashMap<>();
 
     private StoredForms(CatalogView catalog, Layouts layouts) {
         this.catalog = catalog;
@@ -39,19 +45,17 @@ final class StoredForms {
     }
 
     TableForm form(Relation table) {
-        return forms.computeIfAbsent(
-                table.oid(),
-                _ ->
-                        new TableForm(
-                                layouts.of(
-                                        table,
-                                        oid -> {
-                                            var type = catalog.type(oid);
-                                            if (type == null) {
-                                                throw new IllegalStateException("no type " + oid);
-                                            }
-                                            return type;
-                                        }),
-                                catalog));
+        var slot = forms.get(table.oid());
+        var form = slot == null ? null : slot.value();
+        if (form == null) {
+            form = new TableForm(layouts.of(table, this::type), catalog);
+            long bytes = PART_BYTES * (1L + table.columns().size());
+            forms.put(table.oid(), CacheBudget.OF_CATALOGS.keep(form, bytes));
+        }
+        return form;
+    }
+
+    private PgType type(int oid) {
+        return Objects.requireNonNull(catalog.type(oid), () -> "no type " + oid);
     }
 }

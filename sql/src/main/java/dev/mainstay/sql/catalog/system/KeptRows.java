@@ -1,8 +1,10 @@
 package dev.mainstay.sql.catalog.system;
 
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.memory.CacheBudget;
+import dev.mainstay.sql.memory.DeepSize;
 import dev.mainstay.sql.type.Oids;
-import java.lang.ref.SoftReference;
+import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,13 +13,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A relation whose rows follow from the catalog alone, kept as long as that does not change.
+/// A relation whose rows follow from the catalog alone, kept as long as that does not change and
+/// the [CacheBudget] has room.
 ///
 /// A few readers who know a key get their rows made for them: between two changes, that is less
 /// work.
 final class KeptRows implements Request.Table {
 
     private static final int READERS_WITH_KEY = 8;
+
+    /// What a row takes in the list of all rows, and in the indexes that readers ask for.
+    private static final int INDEXED_ROW_BYTES = 160;
+
+    private static final int MEASURED_OBJECTS_MAX = 10_000;
 
     private final String name;
     private final Request.Table source;
@@ -30,7 +38,11 @@ final class KeptRows implements Request.Table {
     /// Of one state of the catalog.
     private static final class Kept {
         final AtomicInteger readers = new AtomicInteger();
-        volatile @Nullable SoftReference<Rows> rows;
+
+        /// Both volatile: written by any reader that has made the rows.
+        volatile CacheBudget.@Nullable Slot<Rows> rows;
+
+        volatile boolean isTooLarge;
     }
 
     /// @param byKey by attribute and value, where somebody asked for it
@@ -58,18 +70,33 @@ final class KeptRows implements Request.Table {
     public void read(Request request) {
         var kept = (Kept) request.catalog().derived().computeIfAbsent(name, _ -> new Kept());
         var known = kept.rows;
-        var rows = known == null ? null : known.get();
+        var rows = known == null ? null : known.value();
         if (rows == null) {
-            if (!request.pins().isEmpty() && kept.readers.incrementAndGet() <= READERS_WITH_KEY) {
+            if (kept.isTooLarge
+                    || (!request.pins().isEmpty()
+                            && kept.readers.incrementAndGet() <= READERS_WITH_KEY)) {
                 source.read(request);
                 return;
             }
             var all = new ArrayList<@Nullable Object[]>();
             source.read(new Request(Map.of(), request.env(), all::add));
             rows = new Rows(all, new ConcurrentHashMap<>());
-            kept.rows = new SoftReference<>(rows);
+            long bytes = bytes(all);
+            kept.isTooLarge = bytes > CacheBudget.OF_CATALOGS.valueBytesMax();
+            kept.rows = CacheBudget.OF_CATALOGS.keep(rows, bytes);
         }
         found(rows, request).forEach(request.rows());
+    }
+
+    private static long bytes(List<@Nullable Object[]> rows) {
+        long bytes = 0;
+        for (@Nullable Object[] row : rows) {
+            bytes +=
+                    INDEXED_ROW_BYTES
+                            + DeepSize.of(row, part -> part instanceof PgType, MEASURED_OBJECTS_MAX)
+                                    .bytes();
+        }
+        return bytes;
     }
 
     private List<@Nullable Object[]> found(Rows rows, Request request) {

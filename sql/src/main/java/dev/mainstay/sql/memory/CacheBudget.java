@@ -1,0 +1,72 @@
+package dev.mainstay.sql.memory;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/// One limit in bytes for cached values that have many owners, such as the states of the catalog. A
+/// value is freed with its owner, or earlier when newer values need its room. Any thread.
+public final class CacheBudget {
+
+    /// For what is derived from the catalog.
+    public static final CacheBudget OF_CATALOGS =
+            new CacheBudget(Runtime.getRuntime().maxMemory() / 8);
+
+    private static final int CHARGE_BYTES = 96;
+
+    /// The owner's reference to a value.
+    public static final class Slot<V> {
+        /// Cleared by the thread that needs the room.
+        private volatile @Nullable V value;
+
+        private Slot(V value) {
+            this.value = value;
+        }
+
+        /// Null if the value was evicted.
+        public @Nullable V value() {
+            return value;
+        }
+    }
+
+    private record Charge(WeakReference<Slot<?>> slot, long bytes) {}
+
+    private final long bytesMax;
+
+    /// Oldest first. Guarded by `this`, as `bytes`.
+    private final Deque<Charge> charges = new ArrayDeque<>();
+
+    private long bytes;
+
+    CacheBudget(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /// The size of the largest value that is kept.
+    public long valueBytesMax() {
+        return bytesMax / 2;
+    }
+
+    /// Keeps the value, and evicts the oldest ones to make room. The slot is empty if the value is
+    /// too large.
+    public synchronized <V> Slot<V> keep(V value, long valueBytes) {
+        var slot = new Slot<>(value);
+        if (valueBytes > valueBytesMax()) {
+            slot.value = null;
+            return slot;
+        }
+        var charge = new Charge(new WeakReference<>(slot), valueBytes + CHARGE_BYTES);
+        charges.addLast(charge);
+        bytes += charge.bytes;
+        while (bytes > bytesMax) {
+            var oldest = charges.removeFirst();
+            bytes -= oldest.bytes;
+            var evicted = oldest.slot.get();
+            if (evicted != null) {
+                evicted.value = null;
+            }
+        }
+        return slot;
+    }
+}
