@@ -65,6 +65,35 @@ class LargeStatementsTest {
     }
 
     @Test
+    void levelsThatEachUseTheOneBelowTwice_doNotDoubleThePlan() {
+        ask("create table t (a bigint); insert into t values (1); set statement_timeout = '60s'");
+        var merged = "select a from t";
+        var grouped = merged;
+        var inlined = new StringBuilder("with c0 as (select a from t)");
+        var shared = new StringBuilder(inlined);
+        for (int i = 1; i <= 40; i++) {
+            merged = "select a + a as a from (" + merged + ") x";
+            grouped = "select a + a as a from (" + grouped + ") x where a > 0 group by 1";
+            inlined.append(", c%d as (select a + a as a from c%d)".formatted(i, i - 1));
+            shared.append(
+                    ", c%d as (select x.a + y.a as a from c%d x, c%<d y)".formatted(i, i - 1));
+        }
+        var last = " select a from c40";
+
+        for (var query : List.of(merged, grouped, inlined + last, shared + last)) {
+            assertThat(ask(query)).as(query).startsWith((1L << 40) + "\n");
+        }
+    }
+
+    @Test
+    void hiddenSortKeys_countTowardsTheLimitOfTheSelectList() {
+        ask("create table t (a int)");
+
+        assertThat(ask("select 1 from t order by " + list(1700, ",", "a + #")))
+                .startsWith("! 54011");
+    }
+
+    @Test
     void planning_obeysTheStatementTimeout() {
         // Each level doubles the tree that the planner makes of it.
         var doubling = "a";

@@ -8,6 +8,7 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Query;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +22,10 @@ final class Ctes {
             return;
         }
         var ctes = with.ctes();
+        var names = new HashSet<String>();
         for (int i = 0; i < ctes.size(); i++) {
             var name = ctes.get(i).ctename();
-            if (ctes.subList(0, i).stream().anyMatch(other -> other.ctename().equals(name))) {
+            if (!names.add(name)) {
                 throw new SqlException(
                                 SqlState.DUPLICATE_ALIAS,
                                 "WITH query name \"" + name + "\" specified more than once")
@@ -33,8 +35,8 @@ final class Ctes {
         scope.query.isRecursive = with.recursive();
         if (with.recursive()) {
             // All see each other; one that is referred to early is analyzed then.
-            ctes.forEach(cte -> scope.ctes.add(new CteItem(cte)));
-            for (var item : scope.ctes) {
+            ctes.forEach(cte -> scope.ctes.put(cte.ctename(), new CteItem(cte)));
+            for (var item : scope.ctes.values()) {
                 if (!item.isStarted) {
                     analyze(scope, item);
                 }
@@ -45,7 +47,7 @@ final class Ctes {
             scope.laterCtes = ctes.subList(i, ctes.size());
             var item = new CteItem(ctes.get(i));
             analyze(scope, item);
-            scope.ctes.add(item);
+            scope.ctes.put(item.name(), item);
         }
         scope.laterCtes = List.of();
     }
@@ -143,10 +145,9 @@ final class Ctes {
     static @Nullable NamespaceItem reference(Scope scope, RangeVar name) {
         int levelsUp = 0;
         for (Scope at = scope; at != null; at = at.parent) {
-            for (var item : at.ctes) {
-                if (item.name().equals(name.relname())) {
-                    return reference(scope, at, item, levelsUp, name);
-                }
+            var item = at.ctes.get(name.relname());
+            if (item != null) {
+                return reference(scope, at, item, levelsUp, name);
             }
             levelsUp++;
         }
@@ -179,7 +180,7 @@ final class Ctes {
     private static void checkRecursion(Scope scope, Scope owner, CteItem item, int location) {
         Scope top = scope;
         while (top.recursion != item && top.parent != null) {
-            if (top.recursion != null && owner.ctes.contains(top.recursion)) {
+            if (top.recursion != null && owner.ctes.containsValue(top.recursion)) {
                 throw new SqlException(
                                 SqlState.FEATURE_NOT_SUPPORTED,
                                 "mutual recursion between WITH items is not implemented")

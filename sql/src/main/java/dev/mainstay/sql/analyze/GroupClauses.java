@@ -23,15 +23,17 @@ final class GroupClauses {
             return;
         }
         var query = scope.query;
-        boolean hasSets = false;
         var sets = List.of(List.<Integer>of());
-        for (var item : flatten(items)) {
+        var flat = flatten(items);
+        boolean hasSets = flat.stream().anyMatch(item -> item instanceof GroupingSet);
+        for (var item : flat) {
             if (item instanceof GroupingSet set) {
-                hasSets = true;
                 sets = product(sets, expand(scope, set), item.location() + 1);
             } else {
                 int group = item(scope, query.groupBy, item, ExpressionKind.GROUP_BY);
-                sets = product(sets, List.of(List.of(group)), item.location() + 1);
+                if (hasSets) {
+                    sets = product(sets, List.of(List.of(group)), item.location() + 1);
+                }
             }
         }
         if (hasSets) {

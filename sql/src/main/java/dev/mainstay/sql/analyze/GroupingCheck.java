@@ -8,29 +8,40 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.QueryTree;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 
 /// Whether a grouped query uses only what each group has one value of: its keys, aggregates, and
 /// columns that follow from a primary key among the keys.
 final class GroupingCheck {
 
     private final Scope scope;
-    private final List<Expr> keys = new ArrayList<>();
+
+    /// By [Unplaced#hash].
+    private final Map<Integer, List<Expr>> keys = new HashMap<>();
+
     private final boolean hasOnlyColumns;
 
     private GroupingCheck(Scope scope) {
         this.scope = scope;
         var common = commonGroups(scope.query);
+        var groups = new HashSet<Integer>();
+        scope.query.groupBy.forEach(clause -> groups.add(clause.group()));
         for (var target : scope.query.targets) {
-            if (target.group() != 0
-                    && scope.query.groupBy.stream().anyMatch(c -> c.group() == target.group())) {
-                keys.add(flat(target.expression()));
+            if (groups.contains(target.group())) {
+                var key = flat(target.expression());
+                keys.computeIfAbsent(Unplaced.hash(key), _ -> new ArrayList<>()).add(key);
                 if (common.contains(target.group())) {
-                    commonKeys.add(keys.getLast());
+                    commonKeys.add(key);
                 }
             }
         }
-        hasOnlyColumns = keys.stream().allMatch(key -> key instanceof Expr.Var);
+        hasOnlyColumns =
+                keys.values().stream()
+                        .flatMap(List::stream)
+                        .allMatch(key -> key instanceof Expr.Var);
     }
 
     /// Keys that are in every grouping set: only they can determine other columns.
@@ -141,7 +152,7 @@ final class GroupingCheck {
             return false;
         }
         var flat = flat(expression);
-        for (var key : keys) {
+        for (var key : keys.getOrDefault(Unplaced.hash(flat), List.of())) {
             if (Unplaced.areEqual(key, flat)) {
                 return true;
             }

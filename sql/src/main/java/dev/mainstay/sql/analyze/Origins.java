@@ -44,12 +44,8 @@ final class Origins {
         if (reference.isSelf()) {
             return null;
         }
-        for (var cte : at.ctes) {
-            if (cte.query != null && cte.name().equals(reference.name())) {
-                return ofTarget(cte.query, column);
-            }
-        }
-        return null;
+        var cte = at.ctes.get(reference.name());
+        return cte == null || cte.query == null ? null : ofTarget(cte.query, column);
     }
 
     private static @Nullable Origin ofTarget(Query query, int column) {

@@ -8,6 +8,8 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +30,11 @@ final class Scope {
     /// How many columns `*` shows of an entry, where that is not all.
     final Map<Integer, Integer> starWidths = new HashMap<>();
 
-    /// Common table expressions that can be referred to, the innermost WITH last.
-    final List<CteItem> ctes = new ArrayList<>();
+    /// Common table expressions that can be referred to, by name.
+    final Map<String, CteItem> ctes = new LinkedHashMap<>();
+
+    /// [Unplaced#hash] of the targets that clauses were compared with.
+    final IdentityHashMap<Expr, Integer> targetHashes = new IdentityHashMap<>();
 
     /// Those of the same WITH that come later, for the hint of an error.
     List<CommonTableExpr> laterCtes = List.of();

@@ -150,12 +150,16 @@ final class SortClauses {
     static int findExpression(Scope scope, Expression item, ExpressionKind kind) {
         var expression = Expressions.analyze(scope, item, kind);
         var targets = scope.query.targets;
+        int hash = Unplaced.hash(expression);
         for (int i = 0; i < targets.size(); i++) {
-            if (Unplaced.areEqual(Unplaced.withoutCasts(targets.get(i).expression()), expression)) {
+            var target = Unplaced.withoutCasts(targets.get(i).expression());
+            if (scope.targetHashes.computeIfAbsent(target, Unplaced::hash) == hash
+                    && Unplaced.areEqual(target, expression)) {
                 return i;
             }
         }
         targets.add(new Target(expression, "", 0, true, 0, 0, 0));
+        TargetLists.checkLength(targets);
         return targets.size() - 1;
     }
 

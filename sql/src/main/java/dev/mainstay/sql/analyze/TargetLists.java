@@ -50,12 +50,17 @@ final class TargetLists {
                             name == null ? ColumnNames.of(expression, analyzed) : name));
         }
         scope.kind = outer;
+        checkLength(targets);
+        return targets;
+    }
+
+    /// Hidden targets count too, so the limit also bounds ORDER BY, GROUP BY and windows.
+    static void checkLength(List<Target> targets) {
         if (targets.size() > MAX_TARGETS) {
             throw new SqlException(
                     SqlState.TOO_MANY_COLUMNS,
                     "target lists can have at most " + MAX_TARGETS + " entries");
         }
-        return targets;
     }
 
     static Target target(Scope scope, Expr expression, String name) {

@@ -5,6 +5,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Likeness;
 import java.util.List;
+import java.util.Objects;
 
 /// Expressions without the places where they were written: to compare them, and for those that do
 /// not stand in the statement's text.
@@ -22,8 +23,22 @@ final class Unplaced {
         return mayBeEqual(a, b) && of(a).equals(of(SameQueries.adopted(b, a)));
     }
 
-    /// Tells most different expressions apart without copying them: each item of ORDER BY and GROUP
-    /// BY is compared with the whole select list.
+    /// A number that is the same for expressions that [#areEqual].
+    static int hash(Expr expression) {
+        int[] hash = {
+            switch (expression) {
+                case Expr.Const e -> Objects.hashCode(e.value());
+                case Expr.Var e -> e.entry() * 2053 + e.attribute();
+                case Expr.OperatorCall e -> e.operator();
+                case Expr.FunctionCall e -> e.function();
+                default -> 0;
+            }
+        };
+        ExprTree.each(expression, child -> hash[0] = 31 * hash[0] + hash(child));
+        return hash[0];
+    }
+
+    /// Tells most different expressions apart without copying them.
     private static boolean mayBeEqual(Expr a, Expr b) {
         if (a instanceof Expr.Const x && b instanceof Expr.Const y) {
             return x.type() == y.type() && Likeness.isSame(x.value(), y.value());

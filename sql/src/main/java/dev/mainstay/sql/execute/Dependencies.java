@@ -4,8 +4,10 @@ import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.plan.PlanTree;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// What the rows of a plan depend on, so that a step knows whether it may give those again that it
@@ -17,8 +19,16 @@ public final class Dependencies {
     private final Set<Integer> parameters = new HashSet<>();
     private final Set<Integer> workTables = new HashSet<>();
 
+    /// By the number of the plan. A common table is walked once, however often it is read.
+    private final Map<Integer, Dependencies> ofCtes;
+
     public Dependencies(Plan plan, Execution execution) {
+        this(plan, execution, new HashMap<>());
+    }
+
+    private Dependencies(Plan plan, Execution execution, Map<Integer, Dependencies> ofCtes) {
         this.execution = execution;
+        this.ofCtes = ofCtes;
         walk(plan, Set.of());
     }
 
@@ -69,9 +79,21 @@ public final class Dependencies {
                     workTables.add(scan.union());
                 }
             }
-            case Plan.CteScan scan -> walk(execution.subPlan(scan.plan()), inside);
+            case Plan.CteScan scan -> addCte(scan.plan(), inside);
             default -> PlanTree.inputs(plan).forEach(input -> walk(input, inside));
         }
+    }
+
+    private void addCte(int plan, Set<Integer> inside) {
+        var cte = ofCtes.get(plan);
+        if (cte == null) {
+            cte = new Dependencies(execution.subPlan(plan), execution, ofCtes);
+            ofCtes.put(plan, cte);
+        }
+        cte.parameters.stream().filter(number -> !inside.contains(number)).forEach(parameters::add);
+        cte.workTables.stream()
+                .filter(union -> !inside.contains(-1 - union))
+                .forEach(workTables::add);
     }
 
     private void walk(Expr expression, Set<Integer> inside) {

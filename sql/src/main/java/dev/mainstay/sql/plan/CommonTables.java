@@ -3,6 +3,8 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The common table expressions of one query. One that is read once, or is said to be NOT
@@ -16,8 +18,12 @@ final class CommonTables {
     }
 
     void plan() {
+        if (scope.query.ctes.isEmpty()) {
+            return;
+        }
+        var counts = uses();
         for (var cte : scope.query.ctes) {
-            int uses = uses(cte.name());
+            int uses = counts.getOrDefault(cte.name(), 0);
             boolean isSelect = cte.query().command == Query.Command.SELECT;
             if (isSelect && uses == 0) {
                 continue;
@@ -46,8 +52,9 @@ final class CommonTables {
                 reference.typmods());
     }
 
-    private int uses(String name) {
-        int[] uses = {0};
+    /// How often each name is referred to.
+    private Map<String, Integer> uses() {
+        var uses = new HashMap<String, Integer>();
         QueryWalk.all(
                 scope.query,
                 new QueryWalk.Visitor() {
@@ -58,13 +65,12 @@ final class CommonTables {
                     public void entry(RangeEntry entry, int depth) {
                         if (entry instanceof RangeEntry.CteReference reference
                                 && !reference.isSelf()
-                                && reference.levelsUp() == depth
-                                && reference.name().equals(name)) {
-                            uses[0]++;
+                                && reference.levelsUp() == depth) {
+                            uses.merge(reference.name(), 1, Integer::sum);
                         }
                     }
                 });
-        return uses[0];
+        return uses;
     }
 
     private static boolean canInline(Query.Cte cte, int uses) {

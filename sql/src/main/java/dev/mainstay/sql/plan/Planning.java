@@ -17,6 +17,7 @@ final class Planning {
     /// Whether any query of the statement has FOR UPDATE or its like.
     boolean locksRows;
 
+    final Expansion expansion = new Expansion();
     private int parameters;
     private int stamps;
     private int unions;

@@ -34,7 +34,7 @@ final class Pushdown {
             return;
         }
         for (var condition : conditions) {
-            if (canTake(condition)) {
+            if (canTake(condition) && condition.growth(results) <= Expansion.GROWTH_MAX) {
                 condition.isTaken = true;
                 (Grouping.isNeeded(query) ? having : where).add(condition.over(results));
             }

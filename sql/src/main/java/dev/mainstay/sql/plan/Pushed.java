@@ -68,4 +68,9 @@ final class Pushed {
                                 && column.entry() == entry
                                 && test.test(results.get(column.attribute() - 1)));
     }
+
+    /// How many nodes the condition gains when `results` stand for its columns.
+    long growth(List<Expr> results) {
+        return Expansion.nodes(over(results)) - Expansion.nodes(condition);
+    }
 }

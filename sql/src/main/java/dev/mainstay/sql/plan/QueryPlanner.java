@@ -5,6 +5,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -180,12 +181,13 @@ final class QueryPlanner {
     /// The sort keys of a clause, in the query's terms.
     List<Expr.SortKey> keys(List<Query.GroupClause> clauses) {
         var keys = new ArrayList<Expr.SortKey>(clauses.size());
+        var seen = new HashSet<Expr>();
         for (var clause : clauses) {
             var key = key(clause);
             var expression = key.expression();
             // These are the same in all rows.
             boolean isKnown = expression instanceof Expr.Const || expression instanceof Expr.Param;
-            if (!isKnown && keys.stream().noneMatch(k -> k.expression().equals(expression))) {
+            if (!isKnown && seen.add(expression)) {
                 keys.add(key);
             }
         }

@@ -97,6 +97,7 @@ final class TreeBuilder {
             case RangeEntry.Subquery e
                     when !level.isBarrier(entry)
                             && canMerge(e.query(), e.isLateral(), isNullable)
+                            && !level.planning.expansion.isTooLarge(e.query(), member.scope())
                             && !(e.isLateral() && crossesOuterJoin(e.query(), member.scope())) ->
                     merge(entry, e.query(), member.scope(), isNullable);
             case RangeEntry.CteReference e -> {
@@ -105,7 +106,8 @@ final class TreeBuilder {
                 if (query == null) {
                     yield new JoinTree.Leaf(entry);
                 }
-                if (canMerge(query, false, isNullable)) {
+                if (canMerge(query, false, isNullable)
+                        && !level.planning.expansion.isTooLarge(query, defining)) {
                     yield merge(entry, query, defining, isNullable);
                 }
                 level.replace(entry, CommonTables.asSubquery(e, query), defining);
