@@ -64,6 +64,30 @@ class IndexUpgradeTest {
     }
 
     @Test
+    void queries_areRight_beforeTheUpgradeIsFinished() {
+        replica.setFormat(2);
+        ask(
+                "create table t (c char(3) primary key, a int[] unique, n int); create index on t"
+                        + " (n); set enable_seqscan = off");
+        ask(
+                "insert into t values (E'a \\n', '{{{1,2}}}', 1), (E'a\\r',"
+                        + " '[0:0][1:2][1:1]={{{1},{2}}}', 1)");
+
+        assertThat(ask("select n from t where c = E'a\\n'")).isEqualTo("SELECT 0\n");
+        assertThat(ask("select n from t where c = E'a \\n '")).isEqualTo("1\nSELECT 1\n");
+        assertThat(ask("select n from t where c in (E'a \\n ', E'a\\r', 'b')"))
+                .endsWith("SELECT 2\n");
+        assertThat(ask("select n from t where c > E'a\\r'")).endsWith("SELECT 1\n");
+        assertThat(ask("select c from t where n = 1 order by c")).startsWith("a\r");
+        assertThat(ask("select a from t order by a")).startsWith("{{{1,2}}}\n");
+        assertThat(ask("select n from (values (E'a\\n'::bpchar), ('b')) v (c) join t using (c)"))
+                .isEqualTo("SELECT 0\n");
+        assertThat(ask("update t set n = 2 where c = E'a\\n'")).isEqualTo("UPDATE 0\n");
+        assertThat(ask("delete from t where c = E'a \\n '")).isEqualTo("DELETE 1\n");
+        assertThat(ask("explain select n from t where c = 'b'")).contains("Index Cond");
+    }
+
+    @Test
     void soundKeys_stayWhereTheyAre() {
         upgradeAfter(
                 """

@@ -8,6 +8,7 @@ import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.SessionCatalog;

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import java.util.List;
@@ -70,6 +71,27 @@ final class IndexDraft {
     static Index named(Index index, String name) {
         var draft = new IndexDraft(index);
         draft.name = name;
+        return draft.build();
+    }
+
+    /// The index with the newest version in its outdated columns, under the same storage number.
+    static Index updated(Index index, Ddl ddl) {
+        var draft = new IndexDraft(index);
+        draft.isValid = true;
+        draft.parts =
+                index.parts().stream()
+                        .map(part ->
+                                KeyVersions.isOutdated(part, ddl.view())
+                                        ? part.withKeyVersion(ddl.keyVersion())
+                                        : part)
+                        .toList();
+        return draft.build();
+    }
+
+    /// The index under a new storage number, so that its entries must be made again.
+    static Index renumbered(Index index, Ddl ddl) {
+        var draft = new IndexDraft(updated(index, ddl));
+        draft.storage = ddl.newOid();
         return draft.build();
     }
 }

@@ -33,7 +33,7 @@ final class Rebuild {
 
     private Relation renumbered(RelationDraft draft) {
         draft.storage = ddl.newOid();
-        draft.indexes.replaceAll(index -> KeyVersions.renumbered(index, ddl));
+        draft.indexes.replaceAll(index -> IndexDraft.renumbered(index, ddl));
         return draft.build();
     }
 

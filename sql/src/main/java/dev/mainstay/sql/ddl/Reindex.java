@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.txn.TableLock;
@@ -69,11 +70,11 @@ final class Reindex {
         var draft = new RelationDraft(table);
         var wrong = new ArrayList<Index>();
         for (var index : indexes) {
-            var updated = KeyVersions.updated(index, ddl);
+            var updated = IndexDraft.updated(index, ddl);
             if (isSuspect(table, index)
                     || !ddl.rewrite().hasSameKeys(ddl.work(), table, index, updated)) {
                 wrong.add(index);
-                updated = KeyVersions.renumbered(index, ddl);
+                updated = IndexDraft.renumbered(index, ddl);
             }
             draft.indexes.set(table.indexes().indexOf(index), updated);
         }

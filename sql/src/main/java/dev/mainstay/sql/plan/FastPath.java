@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -40,7 +41,7 @@ final class FastPath {
             return null;
         }
         var primary = table.rowIndex();
-        return primary == null
+        return primary == null || KeyVersions.isOutdated(primary, context.catalog())
                 ? null
                 : new FastPath(query, context, table, entry.alias()).plan(primary);
     }

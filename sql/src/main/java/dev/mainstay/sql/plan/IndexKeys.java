@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
@@ -54,6 +55,15 @@ record IndexKeys(
         return Simplifier.simplify(context, Unlocated.at(0, inner));
     }
 
+    /// Whether a column's keys may be out of order: see [KeyVersions].
+    boolean isOutdated(Relation.Part part) {
+        return KeyVersions.isOutdated(part, table.level.planning.context.catalog());
+    }
+
+    boolean isOutdated() {
+        return index.parts().stream().anyMatch(this::isOutdated);
+    }
+
     /// Whether the index has all rows that the filters let through.
     boolean isUsable(List<Clause> filters) {
         if (predicate == null) {
@@ -78,11 +88,16 @@ record IndexKeys(
     /// the row's key.
     List<Path.Order> order(JoinGraph graph, int equal) {
         var order = new ArrayList<Path.Order>();
+        if (isOutdated()) {
+            return order;
+        }
         for (int i = equal; i < expressions.size(); i++) {
             add(order, graph, expressions.get(i), index.parts().get(i));
         }
         var primary = relation.rowIndex();
-        if (!index.holdsRows() && primary != null) {
+        if (!index.holdsRows()
+                && primary != null
+                && primary.parts().stream().noneMatch(this::isOutdated)) {
             for (var part : primary.parts()) {
                 add(order, graph, column(table, relation, part.column()), part);
             }

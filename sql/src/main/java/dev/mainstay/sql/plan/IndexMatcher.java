@@ -15,6 +15,7 @@ final class IndexMatcher {
     private final Level level;
     private final long table;
     private final Relation.Index index;
+    private final IndexKeys source;
     private final List<Expr> keys;
     private final List<Clause> clauses;
 
@@ -32,6 +33,7 @@ final class IndexMatcher {
         this.level = index.table().level;
         this.table = index.table().bit;
         this.index = index.index();
+        this.source = index;
         this.keys = index.expressions();
         this.clauses = clauses;
         for (var clause : clauses) {
@@ -43,16 +45,29 @@ final class IndexMatcher {
 
     IndexUse match() {
         for (int i = 0; i < keys.size(); i++) {
+            boolean isSorted = !source.isOutdated(index.parts().get(i));
+            if (!isSorted && anyOf != null) {
+                break;
+            }
             if (!equal(i)) {
                 if (anyOf == null && elements(i)) {
                     continue;
                 }
-                range(i);
+                if (isSorted) {
+                    range(i);
+                }
                 break;
             }
         }
+        if (source.isOutdated()) {
+            // The scan reads the whole index for an ambiguous value, so each row must be checked.
+            exact.clear();
+        }
         boolean isUnique =
-                index.isAlwaysUnique() && index.predicate() == null && equal.size() == keys.size();
+                index.isAlwaysUnique()
+                        && !source.isOutdated()
+                        && index.predicate() == null
+                        && equal.size() == keys.size();
         return new IndexUse(
                 index,
                 equal,

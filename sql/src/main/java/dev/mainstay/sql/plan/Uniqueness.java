@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
@@ -15,7 +16,10 @@ final class Uniqueness {
             return false;
         }
         for (var index : table.relation.indexes()) {
-            if (!index.isAlwaysUnique() || !index.isValid() || index.predicate() != null) {
+            if (!index.isAlwaysUnique()
+                    || !index.isValid()
+                    || index.predicate() != null
+                    || KeyVersions.isOutdated(index, table.level.planning.context.catalog())) {
                 continue;
             }
             boolean isCovered = true;

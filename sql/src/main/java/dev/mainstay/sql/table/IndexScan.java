@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
@@ -39,6 +40,11 @@ final class IndexScan implements Rows {
     /// What is still to be looked for with `anyOf`, in the index's order.
     private @Nullable Iterator<@Nullable Object> elements;
 
+    private final boolean isOutdated;
+
+    /// Whether outdated keys cannot find the sought values, so that the filter gets every row.
+    private boolean readsAll;
+
     private boolean hasBegun;
     private @Nullable Cursor entries;
 
@@ -52,6 +58,7 @@ final class IndexScan implements Rows {
         this.execution = execution;
         this.layout = layout;
         keys = layout.keys(plan.index().oid());
+        isOutdated = KeyVersions.isOutdated(plan.index(), execution.catalog());
         shape = new RowShape(layout, plan.columns());
         filter = plan.filter() == null ? null : Expressions.compile(plan.filter(), execution);
         equal = Expressions.compile(plan.equal(), execution);
@@ -75,7 +82,10 @@ final class IndexScan implements Rows {
             if (!advance()) {
                 return null;
             }
-            if (isWholeKey()) {
+            if (readsAll) {
+                var prefix = keys.prefix(new KeySink(), values, 0).toByteArray();
+                entries = scan(prefix, IndexKeys.after(prefix));
+            } else if (isWholeKey()) {
                 @Nullable Object @Nullable [] row = single();
                 if (row != null) {
                     return row;
@@ -96,10 +106,16 @@ final class IndexScan implements Rows {
                     return false;
                 }
             }
-            if (anyOf == null) {
+            var array = anyOf == null ? null : anyOf.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+            readsAll =
+                    isOutdated
+                            && (KeyVersions.isAmbiguous(array)
+                                    || Arrays.stream(values, 0, equal.length)
+                                            .anyMatch(KeyVersions::isAmbiguous));
+            if (anyOf == null || readsAll) {
                 return true;
             }
-            elements = elements(anyOf.value(Evaluator.NO_ROW, Evaluator.NO_ROW));
+            elements = elements(array);
         }
         if (elements == null || !elements.hasNext()) {
             return false;

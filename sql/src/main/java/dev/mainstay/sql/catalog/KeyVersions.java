@@ -1,16 +1,22 @@
-package dev.mainstay.sql.ddl;
+package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
+import java.util.Arrays;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the indexes whose keys have version 0 where that version is not good enough: it misplaces
 /// some `char(n)` values and multidimensional arrays, and has no key for an enum label with a
 /// fraction.
 public final class KeyVersions {
+
+    private static final Pattern ENDS_WITH_LINE_BREAK = Pattern.compile("\\R *\\z");
 
     private KeyVersions() {}
 
@@ -18,7 +24,7 @@ public final class KeyVersions {
         return index.parts().stream().anyMatch(part -> isOutdated(part, catalog));
     }
 
-    private static boolean isOutdated(Part part, CatalogView catalog) {
+    public static boolean isOutdated(Part part, CatalogView catalog) {
         return part.keyVersion() == 0
                 && contains(part.type(), type -> needsVersion1(type, catalog), catalog);
     }
@@ -33,7 +39,7 @@ public final class KeyVersions {
     }
 
     /// Whether a column of version 0 has values of this enum in its keys.
-    static boolean hasOldKeysOf(Index index, int enumType, CatalogView catalog) {
+    public static boolean hasOldKeysOf(Index index, int enumType, CatalogView catalog) {
         return index.parts().stream()
                 .anyMatch(part ->
                         part.keyVersion() == 0
@@ -58,24 +64,14 @@ public final class KeyVersions {
                 : type.isArray() && contains(type.element(), test, catalog);
     }
 
-    /// The index with the newest version in its outdated columns, under the same storage number.
-    static Index updated(Index index, Ddl ddl) {
-        var draft = new IndexDraft(index);
-        draft.isValid = true;
-        draft.parts =
-                index.parts().stream()
-                        .map(part ->
-                                isOutdated(part, ddl.view())
-                                        ? part.withKeyVersion(ddl.keyVersion())
-                                        : part)
-                        .toList();
-        return draft.build();
-    }
-
-    /// The index under a new storage number, so that its entries must be made again.
-    static Index renumbered(Index index, Ddl ddl) {
-        var draft = new IndexDraft(updated(index, ddl));
-        draft.storage = ddl.newOid();
-        return draft.build();
+    /// Whether version 0 may have given an equal value another key, or another value the same key.
+    public static boolean isAmbiguous(@Nullable Object value) {
+        return switch (value) {
+            case String text -> ENDS_WITH_LINE_BREAK.matcher(text).find();
+            case PgArray array ->
+                    Arrays.stream(array.elements()).anyMatch(KeyVersions::isAmbiguous);
+            case PgRecord row -> Arrays.stream(row.fields()).anyMatch(KeyVersions::isAmbiguous);
+            case null, default -> false;
+        };
     }
 }
