@@ -53,21 +53,26 @@ class ConcurrentSchedulesTest {
         var search = new ScheduleSearch(postgres(), mainstay(), shrinkTime);
         var file = System.getProperty("schedules.file");
         if (file == null) {
+            checkFile(search, StatementGrammar.FOLDER.resolve("regressions.txt"));
             checkSeeds(
                     search,
                     Long.getLong("schedules.seed", defaultSeed),
                     Integer.getInteger("schedules.count", defaultCount),
                     Duration.ofSeconds(Integer.getInteger("schedules.seconds", defaultSeconds)));
         } else {
-            for (var report : Files.readString(Path.of(file)).split("(?m)^== ", -1)) {
-                var titleAndSteps = report.split("\n", 2);
-                if (titleAndSteps.length > 1 && titleAndSteps[1].startsWith("nodes ")) {
-                    search.check(titleAndSteps[0], SqlSchedule.parse(titleAndSteps[1]));
-                }
-            }
+            checkFile(search, Path.of(file));
         }
         System.out.println("verdicts: " + search.counts());
         assertThat(search.reports()).isEmpty();
+    }
+
+    private static void checkFile(ScheduleSearch search, Path file) throws IOException {
+        for (var report : Files.readString(file).split("(?m)^== ", -1)) {
+            var titleAndSteps = report.split("\n", 2);
+            if (titleAndSteps.length > 1 && titleAndSteps[1].startsWith("nodes ")) {
+                search.check(titleAndSteps[0], SqlSchedule.parse(titleAndSteps[1]));
+            }
+        }
     }
 
     private static void checkSeeds(ScheduleSearch search, long first, int count, Duration duration)

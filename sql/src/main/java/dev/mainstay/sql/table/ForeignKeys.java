@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.session.Backend;
 import dev.mainstay.sql.txn.TableLock;
@@ -284,7 +285,11 @@ final class ForeignKeys {
     private void runAll(Deque<Runnable> waiting) {
         for (var next = waiting.poll(); next != null; next = waiting.poll()) {
             execution.checkCancelled();
-            next.run();
+            try {
+                next.run();
+            } catch (SqlException e) {
+                throw execution.transaction().writerLocks().inOrder(e);
+            }
         }
     }
 

@@ -56,6 +56,14 @@ final class MergedRows implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
+        try {
+            return writeNext();
+        } catch (SqlException e) {
+            throw transaction.writerLocks().inOrder(e);
+        }
+    }
+
+    private @Nullable Object @Nullable [] writeNext() {
         if (!hasBegun) {
             hasBegun = true;
             if (writer.triggers != null) {

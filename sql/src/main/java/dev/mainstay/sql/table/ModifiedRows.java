@@ -1,5 +1,6 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
@@ -65,6 +66,14 @@ final class ModifiedRows implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
+        try {
+            return writeNext();
+        } catch (SqlException e) {
+            throw transaction.writerLocks().inOrder(e);
+        }
+    }
+
+    private @Nullable Object @Nullable [] writeNext() {
         if (triggers != null && !hasBegun) {
             hasBegun = true;
             triggers.begin(plan);

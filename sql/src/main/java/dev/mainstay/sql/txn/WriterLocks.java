@@ -7,12 +7,16 @@ import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that a statement takes in order to write, and gives up again if it does not write.
 /// PostgreSQL keeps no lock in these cases, so keeping one would make others wait. One thread.
 public final class WriterLocks {
+    /// Bad values, violated constraints and check options, and errors that PL/pgSQL raises.
+    private static final Set<String> DATA_ERROR_CLASSES = Set.of("22", "23", "44", "P0");
+
     private final Transaction transaction;
     private final Replica replica;
     private final OwnLocks locks;
@@ -67,6 +71,16 @@ public final class WriterLocks {
             var request = new LockRequest(Key.wrap(row), strength.mode());
             locks.passThrough(request.key(), () -> locks.take(request, Wait.BLOCK));
         }
+    }
+
+    /// Returns a writer's error once the keys that it has inserted before are locked. On a follower
+    /// those locks may still be on their way, and an error about later data must not overtake the
+    /// wait for a key, or its duplicate key error.
+    public SqlException inOrder(SqlException error) {
+        if (DATA_ERROR_CLASSES.contains(error.state().code().substring(0, 2))) {
+            transaction.settleLocks();
+        }
+        return error;
     }
 
     /// Whether a stored key is hidden by the snapshot of REPEATABLE READ or SERIALIZABLE.
