@@ -40,7 +40,7 @@ class PostgresComparisonTest {
 
     @Test
     void mainstayAnswersSql_asPostgresDoes() throws IOException {
-        compare(Set.of("ddl.sql", "migration.sql")::contains);
+        compare(Set.of("ddl.sql", "dump.sql", "migration.sql")::contains);
     }
 
     @Test

@@ -76,7 +76,7 @@ final class RowShapes {
             fields.add(
                     new Field(
                             column.isDropped() ? "" : column.name(),
-                            column.type(),
+                            column.isDropped() ? Oids.VOID : column.type(),
                             column.typmod()));
         }
         return fields;

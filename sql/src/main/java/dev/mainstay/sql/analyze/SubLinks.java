@@ -70,7 +70,10 @@ final class SubLinks {
     private static Expr array(Scope scope, Query query, int location) {
         var column = onlyColumn(query, location);
         var types = scope.analysis.types;
-        int type = types.element(column.type()) == 0 ? types.arrayOf(column.type()) : column.type();
+        int type = types.arrayOf(column.type());
+        if (type == 0 && types.element(column.type()) != 0) {
+            type = column.type();
+        }
         if (type == 0) {
             throw new SqlException(
                             SqlState.UNDEFINED_OBJECT,

@@ -87,7 +87,7 @@ final class TargetViews {
     /// @param isChecked whether an outer view asks its inner ones to check rows too
     private Opened open(Relation view, int entry, boolean isChecked) {
         var option = view.options().get("check_option");
-        boolean isCascaded = isChecked || "cascaded".equals(option);
+        boolean isCascaded = isChecked || "cascaded".equalsIgnoreCase(option);
         var query = Views.open(analysis, view);
         var obstacle = obstacle(query);
         if (obstacle != null) {

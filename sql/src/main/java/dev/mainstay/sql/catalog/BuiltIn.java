@@ -24,7 +24,7 @@ public final class BuiltIn {
     public static final int ETCD_KEYS = 13_301;
 
     /// The extension `pg_stat_statements`.
-    public static final int STATEMENT_STATISTICS = 13_592;
+    public static final int STATEMENT_STATISTICS = Extension.FIRST_OID + 2;
 
     /// The role `postgres`.
     public static final int SUPERUSER = 10;

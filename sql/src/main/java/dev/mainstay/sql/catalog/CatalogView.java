@@ -35,6 +35,15 @@ public interface CatalogView {
 
     Collection<PgType> types();
 
+    /// The relation whose rows have this type or the base type of this domain, or null.
+    default @Nullable Relation relationOfType(int oid) {
+        var type = type(oid);
+        if (type != null && type.kind() == 'd') {
+            return relationOfType(type.base());
+        }
+        return type == null ? null : relation(type.relation());
+    }
+
     /// An enum type or a domain that a user made, with its checks and its default.
     @Nullable UserType userType(int oid);
 

@@ -7,6 +7,20 @@ public record Comment(int catalog, int object, int column, String text) implemen
 
     @Override
     public Key key() {
-        return CatalogKeys.object('d', catalog, object, column);
+        return key(catalog, object, column);
+    }
+
+    static Key key(int catalog, int object, int column) {
+        return CatalogKeys.object('d', catalog, toStored(catalog, object), column);
+    }
+
+    /// The object's number in stored keys and values. Only an extension's differs from its oid.
+    static int toStored(int catalog, int object) {
+        return catalog == BuiltIn.CLASS_EXTENSION ? Extension.toStored(object) : object;
+    }
+
+    static Comment fromStored(int catalog, int number, int column, String text) {
+        int object = catalog == BuiltIn.CLASS_EXTENSION ? Extension.fromStored(number) : number;
+        return new Comment(catalog, object, column, text);
     }
 }

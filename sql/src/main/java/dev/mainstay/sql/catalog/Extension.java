@@ -6,8 +6,27 @@ import dev.mainstay.statemachine.mvcc.Key;
 public record Extension(int oid, String name, int namespace, int owner, String version)
         implements CatalogObject {
 
+    /// The first oid of the extensions that CREATE EXTENSION installs. It must not be below 16384:
+    /// pg_dump takes such an extension for built in, and leaves it out of the dump.
+    public static final int FIRST_OID = 2_000_000_000;
+
+    /// The number that stands for [#FIRST_OID] in stored keys and values.
+    private static final int FIRST_STORED = 13_590;
+
     @Override
     public Key key() {
-        return CatalogKeys.object('x', oid);
+        return key(oid);
+    }
+
+    static Key key(int oid) {
+        return CatalogKeys.object('x', toStored(oid));
+    }
+
+    static int toStored(int oid) {
+        return oid >= FIRST_OID ? oid - FIRST_OID + FIRST_STORED : oid;
+    }
+
+    static int fromStored(int number) {
+        return number >= FIRST_STORED ? number - FIRST_STORED + FIRST_OID : number;
     }
 }

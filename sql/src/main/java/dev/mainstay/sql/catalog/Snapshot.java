@@ -194,7 +194,7 @@ public final class Snapshot implements CatalogView {
 
     @Override
     public @Nullable String comment(int catalog, int object, int column) {
-        var key = CatalogKeys.object('d', catalog, object, column);
+        var key = Comment.key(catalog, object, column);
         return contents.objects.get(key) instanceof Comment comment ? comment.text() : null;
     }
 
@@ -217,7 +217,7 @@ public final class Snapshot implements CatalogView {
 
     @Override
     public @Nullable Extension extension(int oid) {
-        return (Extension) contents.objects.get(CatalogKeys.object('x', oid));
+        return (Extension) contents.objects.get(Extension.key(oid));
     }
 
     @Override

@@ -36,7 +36,10 @@ public final class StoredForm {
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
             case Comment c ->
-                    to.number(c.catalog()).number(c.object()).number(c.column()).text(c.text());
+                    to.number(c.catalog())
+                            .number(Comment.toStored(c.catalog(), c.object()))
+                            .number(c.column())
+                            .text(c.text());
             case Grants g ->
                     to.number(g.catalog())
                             .number(g.object())
@@ -56,7 +59,7 @@ public final class StoredForm {
                             .number(s.analyzed())
                             .list(s.columns(), StoredForm::statistics);
             case Extension e ->
-                    to.number(e.oid())
+                    to.number(Extension.toStored(e.oid()))
                             .text(e.name())
                             .number(e.namespace())
                             .number(e.owner())
@@ -81,7 +84,8 @@ public final class StoredForm {
             case 't' -> type(from);
             case 'n' -> new Namespace(from.number(), from.text(), from.number());
             case 'u' -> role(from);
-            case 'd' -> new Comment(from.number(), from.number(), from.number(), from.text());
+            case 'd' ->
+                    Comment.fromStored(from.number(), from.number(), from.number(), from.text());
             case 'a' ->
                     new Grants(
                             from.number(),
@@ -104,7 +108,11 @@ public final class StoredForm {
                             from.list(StoredForm::statistics));
             case 'x' ->
                     new Extension(
-                            from.number(), from.text(), from.number(), from.number(), from.text());
+                            Extension.fromStored(from.number()),
+                            from.text(),
+                            from.number(),
+                            from.number(),
+                            from.text());
             default -> throw new IllegalStateException("unknown catalog object " + (char) key[1]);
         };
     }

@@ -23,7 +23,7 @@ final class AlterIndex {
         for (var action : actions) {
             switch (action) {
                 case AlterTableCmd.RelOptions(var given, var isReset) ->
-                        options = Alteration.changed(options, given, isReset);
+                        options = StorageParameters.INDEX.change(options, given, isReset);
                 case AlterTableCmd.SetStatistics _, AlterTableCmd.SetTableSpace _ -> {}
                 case AlterTableCmd.ChangeOwner _ ->
                         throw new SqlException(

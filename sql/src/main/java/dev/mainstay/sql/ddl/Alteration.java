@@ -1,7 +1,6 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.AlterTableCmd;
-import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.catalog.BuiltIn;
@@ -15,7 +14,6 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -96,10 +94,10 @@ final class Alteration {
                 new Ownerships(ddl).change(draft.build(), ddl.role(role));
                 reload();
             }
-            case AlterTableCmd.RelOptions(var options, var isReset) -> {
-                draft.options = changed(draft.options, options, isReset);
-                Views.checkOption(draft.options.get("check_option"));
-            }
+            case AlterTableCmd.RelOptions(var options, var isReset) ->
+                    draft.options =
+                            StorageParameters.ofRelation(draft.kind)
+                                    .change(draft.options, options, isReset);
             case AlterTableCmd.SetLogged(var isLogged) -> draft.isUnlogged = !isLogged;
             case AlterTableCmd.DropOids _ -> {}
             case AlterTableCmd.SwitchTrigger(var what, var name) ->
@@ -115,20 +113,6 @@ final class Alteration {
         } catch (SqlException e) {
             throw e.withoutPosition();
         }
-    }
-
-    static Map<String, String> changed(
-            Map<String, String> known, List<DefElem> options, boolean isReset) {
-        var changed = new LinkedHashMap<>(known);
-        Keys.options(options)
-                .forEach((name, value) -> {
-                    if (isReset) {
-                        changed.remove(name);
-                    } else {
-                        changed.put(name, value);
-                    }
-                });
-        return changed;
     }
 
     /// Lets other parts of DDL see the changes so far.

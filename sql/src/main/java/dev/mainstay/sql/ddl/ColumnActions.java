@@ -51,7 +51,8 @@ final class ColumnActions {
                         column,
                         draft -> {
                             draft.settings =
-                                    Alteration.changed(column.settings(), options, isReset);
+                                    StorageParameters.COLUMN.change(
+                                            column.settings(), options, isReset);
                             return draft;
                         });
             }

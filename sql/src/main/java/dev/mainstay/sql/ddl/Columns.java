@@ -141,16 +141,22 @@ final class Columns {
         ddl.permissions().checkUsage(column.type);
         column.collation = Storage.of(column.type, ddl.view()).collation();
         if (collation != null) {
-            int found = Collations.find(collation.collname(), collation.location() + 1);
-            if (column.collation == 0) {
-                throw new SqlException(
-                                SqlState.DATATYPE_MISMATCH,
-                                "collations are not supported by type "
-                                        + new StoredTexts(ddl).typeName(column.type))
-                        .at(collation.location() + 1);
-            }
-            column.collation = found;
+            column.collation =
+                    collation(ddl, column.type, collation.collname(), collation.location() + 1);
         }
+    }
+
+    /// The collation that COLLATE gives to a column, a domain or an index's key of this type.
+    static int collation(Ddl ddl, int type, List<String> name, int location) {
+        int found = Collations.find(name, location);
+        if (Storage.of(type, ddl.view()).collation() == 0) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "collations are not supported by type "
+                                    + new StoredTexts(ddl).typeName(type))
+                    .at(location);
+        }
+        return found;
     }
 
     private static SqlException conflict(String what, String column, RelationDraft table) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableElement.IndexElem;
 import dev.mainstay.sql.ast.TableStmt.IndexStmt;
@@ -79,7 +79,7 @@ final class CreateIndex {
         }
         index.isUnique = statement.unique();
         index.areNullsDistinct = !statement.nullsNotDistinct();
-        index.options = Keys.options(statement.options());
+        index.options = StorageParameters.INDEX.read(statement.options());
         table.references.addAll(references);
         return index;
     }
@@ -106,6 +106,13 @@ final class CreateIndex {
         };
     }
 
+    private int operatorClass(IndexElem element, int type) {
+        return element.opclass().isEmpty()
+                ? OperatorClasses.of(type, ddl.view())
+                : OperatorClasses.checked(
+                        OperatorClasses.named(element.opclass()), type, ddl.view());
+    }
+
     private Part part(
             RelationDraft table, IndexElem element, int index, List<Reference> references) {
         int column = 0;
@@ -114,6 +121,12 @@ final class CreateIndex {
         int collation;
         var name = element.name();
         var expression = element.expr();
+        var collationName = element.collation();
+        // COLLATE around the whole expression belongs to the key.
+        while (expression instanceof Expression.CollateClause collate && collate.arg() != null) {
+            collationName = collationName.isEmpty() ? collate.collname() : collationName;
+            expression = collate.arg();
+        }
         if (name != null) {
             var found = table.column(name);
             if (found == null) {
@@ -140,19 +153,15 @@ final class CreateIndex {
         } else {
             throw new IllegalStateException("an index column without name and expression");
         }
-        if (!element.collation().isEmpty()) {
-            collation = Collations.find(element.collation(), 0);
+        if (!collationName.isEmpty()) {
+            collation = Columns.collation(ddl, type, collationName, 0);
         }
         boolean isDescending = element.ordering() == SortBy.Dir.DESC;
         boolean areNullsFirst =
                 element.nullsOrdering() == SortBy.Nulls.DEFAULT
                         ? isDescending
                         : element.nullsOrdering() == SortBy.Nulls.FIRST;
-        int operatorClass =
-                element.opclass().isEmpty()
-                        ? OperatorClasses.of(type, ddl.view())
-                        : OperatorClasses.checked(
-                                OperatorClasses.named(element.opclass()), type, ddl.view());
+        int operatorClass = operatorClass(element, type);
         return new Part(
                 column,
                 text,

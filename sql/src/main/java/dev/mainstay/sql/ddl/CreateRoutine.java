@@ -42,6 +42,7 @@ final class CreateRoutine {
         draft.parameters = parameters(statement.parameters());
         result(draft, statement.returnType());
         new RoutineOptions(ddl, draft).set(statement.options());
+        RoutineSignatures.check(draft.build(), ddl.view());
         body(draft, statement);
         draft.references = new ArrayList<>(references);
         var known = known(draft);

@@ -1,13 +1,11 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.TableLikeClause;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.CreateStmt;
-import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
@@ -41,7 +39,7 @@ final class CreateTable {
         if (draft == null) {
             return;
         }
-        draft.options = Keys.options(statement.options());
+        draft.options = StorageParameters.TABLE.read(statement.options());
         new Endings(ddl).remember(draft, statement.oncommit());
         var likes = new ArrayList<LikeClause>();
         for (var element : statement.tableElts()) {
@@ -136,14 +134,5 @@ final class CreateTable {
                 assert constraint.contype() != ConstrType.CHECK;
             }
         }
-    }
-
-    /// A table with these columns and nothing else, for CREATE TABLE AS. Stored at once.
-    Relation create(RelationDraft draft, List<ColumnDraft> made, List<DefElem> options) {
-        made.forEach(column -> draft.columns.add(column.build()));
-        draft.options = Keys.options(options);
-        var table = draft.build();
-        ddl.put(table);
-        return table;
     }
 }

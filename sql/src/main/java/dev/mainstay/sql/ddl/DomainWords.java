@@ -18,8 +18,10 @@ final class DomainWords {
     private final int oid;
     private final @Nullable Expr value;
     private final List<Expr> checks;
+    private final List<Integer> checkOids;
 
     DomainWords(UserType domain, Analyzer analyzer) {
+        checkOids = domain.checks().stream().map(Check::oid).toList();
         oid = domain.oid();
         var text = domain.defaultText();
         value = text == null ? null : analyzer.reread(text, null, ExpressionPlace.DEFAULT, 0, -1);
@@ -50,9 +52,8 @@ final class DomainWords {
 
     UserType write(UserType domain, Deparser deparser) {
         var written = new ArrayList<Check>();
-        for (int i = 0; i < checks.size(); i++) {
-            var check = domain.checks().get(i);
-            var text = deparser.expression(checks.get(i), null);
+        for (var check : domain.checks()) {
+            var text = deparser.expression(checks.get(checkOids.indexOf(check.oid())), null);
             written.add(new Check(check.oid(), check.name(), text, check.isValidated()));
         }
         return new UserType(

@@ -1,7 +1,6 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.Analyzer;
-import dev.mainstay.sql.analyze.Collations;
 import dev.mainstay.sql.analyze.ExpressionPlace;
 import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.AlterDomainStmt;
@@ -49,7 +48,8 @@ final class Domains {
         int collation = Storage.of(base.type(), ddl.view()).collation();
         var collate = statement.collClause();
         if (collate != null) {
-            collation = Collations.find(collate.collname(), collate.location() + 1);
+            collation =
+                    Columns.collation(ddl, base.type(), collate.collname(), collate.location() + 1);
         }
         var said = new Said();
         for (var constraint : statement.constraints()) {

@@ -54,6 +54,7 @@ final class Drops {
         var checkUnused = lock(targets, nodes);
         plan.report(targets, behavior, this::tell);
         checkUnused.run();
+        var views = viewsOfNarrowedTables(targets, nodes);
         for (var node : nodes) {
             var whole = relationOf(node);
             boolean isPart =
@@ -65,9 +66,23 @@ final class Drops {
             }
         }
         changed.values().forEach(this::finish);
+        views.forEach(Rewording::finish);
         // Rows that are written again have values of them until then.
         nodes.stream().filter(node -> node.catalog() == BuiltIn.CLASS_TYPE).forEach(this::drop);
         forgetNotes(nodes);
+    }
+
+    /// The views over tables that lose a column by CASCADE. ALTER TABLE, whose target is the
+    /// column, rewords the views itself.
+    private List<Rewording> viewsOfNarrowedTables(List<Node> targets, List<Node> nodes) {
+        return nodes.stream()
+                .filter(node -> node.catalog() == BuiltIn.CLASS_RELATION && node.column() != 0)
+                .map(Node::object)
+                .distinct()
+                .filter(table -> !nodes.contains(Dependencies.relation(table, 0)))
+                .filter(table -> targets.stream().noneMatch(target -> target.object() == table))
+                .map(table -> Rewording.ofViews(ddl, table))
+                .toList();
     }
 
     private void finish(RelationDraft draft) {

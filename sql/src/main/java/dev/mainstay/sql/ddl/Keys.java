@@ -1,6 +1,5 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableElement.ConstrType;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.catalog.Relation;
@@ -9,9 +8,7 @@ import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /// PRIMARY KEY and UNIQUE: a constraint and the index that keeps it.
 final class Keys {
@@ -171,7 +168,7 @@ final class Keys {
         index.isUnique = true;
         index.isPrimary = key.isPrimary();
         index.areNullsDistinct = !constraint.nullsNotDistinct();
-        index.options = options(constraint.options());
+        index.options = StorageParameters.INDEX.read(constraint.options());
         index.isDeferrable = constraint.attributes().deferrable();
         var made = index.build();
         table.add(made);
@@ -211,17 +208,5 @@ final class Keys {
         }
         naming.give(given);
         return given;
-    }
-
-    static Map<String, String> options(List<DefElem> options) {
-        var texts = new LinkedHashMap<String, String>();
-        for (var option : options) {
-            var text = option.text();
-            var space = option.defnamespace();
-            texts.put(
-                    space == null ? option.defname() : space + "." + option.defname(),
-                    text == null ? "true" : text);
-        }
-        return texts;
     }
 }

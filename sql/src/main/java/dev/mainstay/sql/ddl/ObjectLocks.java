@@ -125,7 +125,7 @@ final class ObjectLocks {
     /// As in PostgreSQL, a new view or table waits for the tables of its query before it claims its
     /// own name.
     void lockSources(Query query) {
-        for (var reference : QueryReferences.of(query)) {
+        for (var reference : QueryReferences.of(query, editor.view())) {
             int oid = reference.object();
             if (reference.catalog() == BuiltIn.CLASS_RELATION
                     && Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0) {

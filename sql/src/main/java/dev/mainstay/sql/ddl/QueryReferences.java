@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.BuiltIn;
 import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.query.Expr;
@@ -25,10 +26,14 @@ final class QueryReferences {
 
     private final Set<Reference> found = new LinkedHashSet<>();
 
-    private QueryReferences() {}
+    private final CatalogView catalog;
 
-    static List<Reference> of(Query query) {
-        var references = new QueryReferences();
+    private QueryReferences(CatalogView catalog) {
+        this.catalog = catalog;
+    }
+
+    static List<Reference> of(Query query, CatalogView catalog) {
+        var references = new QueryReferences(catalog);
         references.visit(query);
         return List.copyOf(references.found);
     }
@@ -112,7 +117,20 @@ final class QueryReferences {
             }
             case RangeEntry.Join join ->
                     visitAt(column.levelsUp(), join.expressions().get(column.attribute() - 1));
+            case RangeEntry.Function function -> resultColumn(function, column.attribute() - 1);
             default -> {}
+        }
+    }
+
+    /// A column of a function that returns the rows of a table or of a composite type.
+    private void resultColumn(RangeEntry.Function entry, int slot) {
+        int at = slot;
+        for (int i = 0; i < entry.calls().size() && at >= 0; i++) {
+            var relation = catalog.relationOfType(entry.calls().get(i).type());
+            if (at < entry.widths().get(i) && relation != null && isUsers(relation.oid())) {
+                add(BuiltIn.CLASS_RELATION, relation.oid(), at + 1);
+            }
+            at -= entry.widths().get(i);
         }
     }
 

@@ -57,24 +57,29 @@ final class Rewording {
         }
         for (var routine : ddl.view().routines()) {
             if (RoutineWords.concerns(routine)
-                    && (!isOfViews || namesRowType(routine.references(), renamed))) {
+                    && (!isOfViews
+                            || namesRelation(routine.references(), renamed)
+                            || namesRowType(routine.references(), renamed))) {
                 routines.add(new RoutineWords(ddl, routine));
             }
         }
         for (var relation : ddl.view().relations()) {
             boolean isConcerned =
-                    relation.references().stream()
-                            .anyMatch(reference ->
-                                    renamed == 0
-                                            || (reference.object() == renamed
-                                                    && reference.catalog()
-                                                            == BuiltIn.CLASS_RELATION));
-            if ((isConcerned && (!isOfViews || relation.definition() != null))
+                    renamed == 0
+                            ? !relation.references().isEmpty()
+                            : namesRelation(relation.references(), renamed);
+            boolean isOtherView = relation.definition() != null && relation.oid() != renamed;
+            if ((isConcerned && (!isOfViews || isOtherView))
                     || (relation.oid() != renamed
                             && namesRowType(relation.references(), renamed))) {
                 texts.put(relation.oid(), read(relation));
             }
         }
+    }
+
+    private static boolean namesRelation(List<Relation.Reference> references, int oid) {
+        return references.stream()
+                .anyMatch(used -> used.object() == oid && used.catalog() == BuiltIn.CLASS_RELATION);
     }
 
     /// A cast to a table's row type spells out the table's name, and a value for each column.
@@ -194,7 +199,7 @@ final class Rewording {
         }
         draft.columns.replaceAll(column -> {
             var value = known.expressions.get(column.number());
-            if (value == null) {
+            if (value == null || column.defaultText() == null) {
                 return column;
             }
             var changed = new ColumnDraft(column);

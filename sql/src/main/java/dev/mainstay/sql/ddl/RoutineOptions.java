@@ -8,9 +8,22 @@ import dev.mainstay.sql.setting.Settings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /// The options of CREATE and ALTER FUNCTION.
 final class RoutineOptions {
+
+    /// The options that a procedure cannot have.
+    private static final Set<String> OF_FUNCTIONS =
+            Set.of(
+                    "volatility",
+                    "strict",
+                    "leakproof",
+                    "cost",
+                    "rows",
+                    "parallel",
+                    "support",
+                    "window");
 
     private final Ddl ddl;
     private final RoutineDraft draft;
@@ -25,6 +38,12 @@ final class RoutineOptions {
         for (var option : options) {
             if (!option.defname().equals("set") && !seen.add(option.defname())) {
                 throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options")
+                        .at(option.location() + 1);
+            }
+            if (draft.kind == 'p' && OF_FUNCTIONS.contains(option.defname())) {
+                throw new SqlException(
+                                SqlState.INVALID_FUNCTION_DEFINITION,
+                                "invalid attribute in procedure definition")
                         .at(option.location() + 1);
             }
             set(option);

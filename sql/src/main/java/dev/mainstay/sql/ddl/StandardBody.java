@@ -85,7 +85,7 @@ final class StandardBody {
                         routine.inputTypes(),
                         Functions.parameters(routine, ddl.view()));
         var query = Analyzer.forDefinitions(context).analyze(select);
-        references.addAll(QueryReferences.of(query));
+        references.addAll(QueryReferences.of(query, ddl.view()));
         return query;
     }
 }

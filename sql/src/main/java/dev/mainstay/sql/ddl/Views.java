@@ -73,32 +73,23 @@ final class Views {
     }
 
     private boolean usesTemporary(Query query) {
-        return QueryReferences.of(query).stream()
+        return QueryReferences.of(query, ddl.view()).stream()
                 .filter(reference -> reference.catalog() == BuiltIn.CLASS_RELATION)
                 .map(reference -> ddl.view().relation(reference.object()))
                 .anyMatch(relation -> relation != null && relation.session() != 0);
     }
 
     private static void options(RelationDraft draft, ViewStmt statement) {
-        draft.options = Keys.options(statement.options());
+        draft.options = StorageParameters.VIEW.read(statement.options());
         if (statement.withCheckOption() != ViewCheckOption.NONE) {
             boolean isLocal = statement.withCheckOption() == ViewCheckOption.LOCAL;
-            draft.options.put("check_option", isLocal ? "local" : "cascaded");
-        }
-    }
-
-    /// That a view's `check_option` is one.
-    static void checkOption(@Nullable String value) {
-        if (value != null && !value.equals("local") && !value.equals("cascaded")) {
-            throw new SqlException(
-                            SqlState.INVALID_PARAMETER_VALUE,
-                            "invalid value for enum option \"check_option\": " + value)
-                    .withDetail("Valid values are \"local\" and \"cascaded\".");
+            if (draft.options.put("check_option", isLocal ? "local" : "cascaded") != null) {
+                throw StorageParameters.repeated("check_option");
+            }
         }
     }
 
     private static void checkOption(@Nullable String value, Query query) {
-        checkOption(value);
         var obstacle = value == null ? null : Analyzer.obstacleToWriting(query);
         if (obstacle != null) {
             throw new SqlException(
@@ -111,7 +102,7 @@ final class Views {
     private void define(RelationDraft draft, Query query) {
         var names = draft.columns.stream().map(Column::name).toList();
         draft.definition = Deparser.forStorage(ddl.view()).query(query, names);
-        draft.refer(0, QueryReferences.of(query));
+        draft.refer(0, QueryReferences.of(query, ddl.view()));
     }
 
     /// The result's columns, under the names that are given.
@@ -182,7 +173,13 @@ final class Views {
         }
         define(draft, query);
         options(draft, statement);
+        checkOption(draft.options.get("check_option"), query);
+        boolean hasNewColumns = columns.size() > known.columns().size();
+        var users = hasNewColumns ? Rewording.ofViews(ddl, known.oid()) : null;
         ddl.put(draft.build());
+        if (users != null) {
+            users.finish();
+        }
     }
 
     private void checkSame(Column old, ColumnDraft now) {
@@ -241,7 +238,7 @@ final class Views {
                         ddl, namespace, name.relname(), kind, name.relpersistence() == 'u');
         columns(query, into.colNames(), "table")
                 .forEach(column -> draft.columns.add(column.build()));
-        draft.options = Keys.options(into.options());
+        draft.options = StorageParameters.TABLE.read(into.options());
         new Endings(ddl).remember(draft, into.onCommit());
         if (isView) {
             define(draft, query);

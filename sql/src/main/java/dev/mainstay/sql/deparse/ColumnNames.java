@@ -5,6 +5,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +20,7 @@ final class ColumnNames {
 
     private final CatalogNames catalog;
     private final Query query;
+    private final ColumnOrder order;
 
     /// By entry and column; null until it is chosen, and for dropped columns.
     private final List<@Nullable String[]> names = new ArrayList<>();
@@ -39,8 +41,9 @@ final class ColumnNames {
         this.catalog = catalog;
         this.query = query;
         this.isListed = new boolean[query.range.size()];
-        for (var entry : query.range) {
-            names.add(new @Nullable String[width(entry)]);
+        this.order = new ColumnOrder(catalog, query);
+        for (int entry = 1; entry <= query.range.size(); entry++) {
+            names.add(new @Nullable String[order.width(entry)]);
             taken.add(Set.of());
         }
         areMergedUnique = query.range.stream().anyMatch(ColumnNames::isDangerous);
@@ -59,13 +62,6 @@ final class ColumnNames {
         }
     }
 
-    /// With columns that the table got after the query was written: they can be in its way.
-    private int width(RangeEntry entry) {
-        int known = entry.columns().size();
-        int relation = Level.relation(entry);
-        return relation == 0 ? known : Math.max(known, catalog.relation(relation).columns().size());
-    }
-
     /// The column's name; null for one that was dropped.
     @Nullable String of(int entry, int column) {
         var ofEntry = names.get(entry - 1);
@@ -76,10 +72,8 @@ final class ColumnNames {
     List<String> list(int entry) {
         var list = new ArrayList<String>();
         if (isListed[entry - 1]) {
-            for (var name : names.get(entry - 1)) {
-                if (name != null) {
-                    list.add(name);
-                }
+            for (var column : order.of(entry)) {
+                list.add(String.valueOf(of(entry, column.slot() + 1)));
             }
         }
         return list;
@@ -184,11 +178,9 @@ final class ColumnNames {
         var real = realNames(range);
         var ofEntry = names.get(entry);
         boolean isChanged = false;
-        for (int i = 0; i < ofEntry.length; i++) {
-            var own = i < real.size() ? real.get(i) : range.columns().get(i);
-            if (own.isEmpty()) {
-                continue;
-            }
+        for (var column : oldFirst(entry)) {
+            int i = column.slot();
+            var own = real == null || i >= real.size() ? column.name() : real.get(i);
             if (ofEntry[i] == null) {
                 ofEntry[i] = unique(isAlias(range, i) ? range.columns().get(i) : own, entry);
             }
@@ -197,16 +189,17 @@ final class ColumnNames {
         isListed[entry] = isChanged || range instanceof RangeEntry.Function;
     }
 
-    /// The names that the columns have without an alias.
-    private List<String> realNames(RangeEntry entry) {
-        int relation = Level.relation(entry);
-        if (relation != 0) {
-            return catalog.relation(relation).columns().stream()
-                    .map(column -> column.isDropped() ? "" : column.name())
-                    .toList();
-        }
+    /// An entry's columns with the new ones last, so that the old ones keep their names.
+    private List<ColumnOrder.Column> oldFirst(int entry) {
+        return order.of(entry + 1).stream()
+                .sorted(Comparator.comparingInt(ColumnOrder.Column::slot))
+                .toList();
+    }
+
+    /// The names that the columns of a subquery or of VALUES have without an alias; else null.
+    private static @Nullable List<String> realNames(RangeEntry entry) {
         return switch (entry) {
-            case RangeEntry.Subquery e -> QueryText.names(e.query());
+            case RangeEntry.Subquery e when e.view() == 0 -> QueryText.names(e.query());
             case RangeEntry.Values e -> {
                 var numbered = new ArrayList<String>();
                 for (int i = 1; i <= e.columns().size(); i++) {
@@ -214,7 +207,7 @@ final class ColumnNames {
                 }
                 yield numbered;
             }
-            default -> entry.columns();
+            default -> null;
         };
     }
 
@@ -233,14 +226,15 @@ final class ColumnNames {
     private void chooseOfJoin(int entry, RangeEntry.Join join) {
         var ofJoin = names.get(entry);
         boolean isNamed = !Level.isUnnamed(join);
-        for (int i = 0; i < ofJoin.length; i++) {
-            if (ofJoin[i] != null) {
+        for (var column : oldFirst(entry)) {
+            int i = column.slot();
+            var input = column.input();
+            if (input == null) {
                 continue;
             }
-            var source = join.expressions().get(i) instanceof Expr.Var v ? v : null;
-            var child = source == null ? null : of(source.entry(), source.attribute());
-            var own = child == null ? join.columns().get(i) : child;
-            ofJoin[i] = isNamed ? unique(join.columns().get(i), entry) : own;
+            var own = String.valueOf(of(input.entry(), input.slot() + 1));
+            var wanted = i < join.columns().size() ? join.columns().get(i) : own;
+            ofJoin[i] = isNamed ? unique(wanted, entry) : own;
             isListed[entry] |= isNamed && !own.equals(ofJoin[i]);
         }
     }

@@ -12,7 +12,8 @@ final class GroupText {
 
     static void write(SqlWriter out, Query query) {
         var sets = query.groupingSets;
-        if (sets.isEmpty()) {
+        // PostgreSQL reads a single grouping set as a plain GROUP BY, and shows it so.
+        if (sets.size() <= 1 && !query.groupBy.isEmpty()) {
             for (int i = 0; i < query.groupBy.size(); i++) {
                 out.add(i == 0 ? "" : ", ");
                 ClauseText.item(out, query, query.groupBy.get(i).group(), false);

@@ -21,7 +21,7 @@ final class SubLinkText {
             case ALL -> out.add(" " + operator + " ALL ");
             case ROW_COMPARE -> out.add(" " + operator + " ");
             case EXPR, ARRAY -> isWrapped = false;
-            case CTE -> throw new IllegalStateException("CTE");
+            case CTE, NESTED_ARRAY -> throw new IllegalStateException(link.kind().name());
         }
         out.add(isWrapped ? "(" : "");
         QueryText.write(out, link.query(), List.of(), false);

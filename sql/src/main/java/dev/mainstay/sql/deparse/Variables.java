@@ -1,5 +1,7 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.RangeEntry;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,13 @@ final class Variables {
                     isItem);
         }
         var name = column > 0 ? level.columns().of(entry, column) : systemColumn(column);
+        if (name == null && column > 0) {
+            // Earlier releases did not record that a view uses a column of a function's result.
+            throw new SqlException(
+                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                    "cannot drop column %s because other objects depend on it"
+                            .formatted(range.columns().get(column - 1)));
+        }
         var table = level.table(entry);
         if (table != null && (out.isPrefixing() || name == null)) {
             out.add(Identifiers.quote(table)).add(".");

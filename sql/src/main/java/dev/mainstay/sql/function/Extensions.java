@@ -20,11 +20,12 @@ public final class Extensions {
     private static final List<Available> ALL =
             List.of(
                     new Available(
-                            13_590,
+                            Extension.FIRST_OID,
                             "uuid-ossp",
                             "1.1",
                             "generate universally unique identifiers (UUIDs)"),
-                    new Available(13_591, "pgcrypto", "1.3", "cryptographic functions"),
+                    new Available(
+                            Extension.FIRST_OID + 1, "pgcrypto", "1.3", "cryptographic functions"),
                     new Available(
                             BuiltIn.STATEMENT_STATISTICS,
                             "pg_stat_statements",

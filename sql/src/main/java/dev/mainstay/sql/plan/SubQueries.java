@@ -19,6 +19,9 @@ final class SubQueries {
 
     Expr plan(Expr.SubLink link, Preparer preparer) {
         var test = preparer.optional(link.test());
+        boolean isNested =
+                link.kind() == Expr.SubLinkKind.ARRAY
+                        && link.query().targets.getFirst().expression().type() == link.type();
         var inner = new Level(level.planning, level, link.query(), scope);
         var step =
                 link.kind() == Expr.SubLinkKind.EXISTS
@@ -30,7 +33,7 @@ final class SubQueries {
                 inner.isIndependent() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
         boolean isReadAgain = test != null && !isHashed;
         return new Expr.SubPlan(
-                link.kind(),
+                isNested ? Expr.SubLinkKind.NESTED_ARRAY : link.kind(),
                 test,
                 level.planning.add(
                         isReadAgain ? RowLocks.runOnce(inner, step.plan()) : step.plan()),

@@ -134,6 +134,8 @@ public sealed interface Expr {
         /// One value.
         EXPR,
         ARRAY,
+        /// ARRAY of a subquery whose column is an array, which adds a dimension; only in plans.
+        NESTED_ARRAY,
         /// A common table expression; only in plans.
         CTE
     }

@@ -72,7 +72,7 @@ class StoredFormTest {
                         new CatalogView.Namespace(16384, "app", 10),
                         new Comment(1259, 16384, 2, "é"),
                         new Membership(16384, 16385, 10, true),
-                        new Extension(13_590, "uuid-ossp", 2200, 10, "1.1"),
+                        new Extension(Extension.FIRST_OID, "uuid-ossp", 2200, 10, "1.1"),
                         new RoleSettings(5, 10, Map.of("b", "2", "a", "1")),
                         ROUTINE,
                         Objects.requireNonNull(catalog.role("postgres")),

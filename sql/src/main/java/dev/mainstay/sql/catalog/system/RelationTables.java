@@ -163,8 +163,12 @@ final class RelationTables {
                 || relation.constraints().stream().anyMatch(c -> c.kind() == 'f');
     }
 
+    /// Earlier releases stored the options with the prefix `toast.`, which pg_dump cannot write.
     static List<String> options(Map<String, String> options) {
-        return options.entrySet().stream().map(e -> e.getKey() + "=" + e.getValue()).toList();
+        return options.entrySet().stream()
+                .filter(e -> !e.getKey().startsWith("toast."))
+                .map(e -> e.getKey() + "=" + e.getValue())
+                .toList();
     }
 
     static void sequences(Request request) {

@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.NestedArrayBuilder;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ final class SubPlans {
         return switch (subPlan.kind()) {
             case EXISTS -> new SubPlanResult(subPlan, compiler, SubPlans::exists);
             case EXPR -> new SubPlanResult(subPlan, compiler, SubPlans::single);
-            case ARRAY -> array(subPlan, compiler);
+            case ARRAY, NESTED_ARRAY -> array(subPlan, compiler);
             case ANY, ALL ->
                     subPlan.isHashed()
                             ? HashedSubPlan.compile(subPlan, compiler)
@@ -67,30 +68,24 @@ final class SubPlans {
 
     private static Evaluator array(Expr.SubPlan subPlan, Compiler compiler) {
         var elementType = compiler.type(compiler.type(subPlan.type()).element());
-        return new SubPlanResult(subPlan, compiler, rows -> collect(rows, elementType));
+        return subPlan.kind() == Expr.SubLinkKind.NESTED_ARRAY
+                ? new SubPlanResult(subPlan, compiler, rows -> nest(rows, elementType))
+                : new SubPlanResult(subPlan, compiler, rows -> collect(rows, elementType));
     }
 
     private static PgArray collect(Rows rows, PgType elementType) {
         var values = new ArrayList<@Nullable Object>();
-        boolean isNested = false;
         for (var row = rows.next(); row != null; row = rows.next()) {
             values.add(row[0]);
-            isNested |= row[0] instanceof PgArray && !elementType.isArray();
         }
-        if (!isNested) {
-            return PgArray.of(elementType, values.toArray());
-        }
-        values.forEach(SubPlans::checkAccumulated);
-        return Containers.nest(elementType, values.toArray());
+        return PgArray.of(elementType, values.toArray());
     }
 
-    private static void checkAccumulated(@Nullable Object part) {
-        if (!(part instanceof PgArray array)) {
-            throw new SqlException(
-                    SqlState.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
+    private static PgArray nest(Rows rows, PgType elementType) {
+        var arrays = new NestedArrayBuilder(elementType);
+        for (var row = rows.next(); row != null; row = rows.next()) {
+            arrays.add(row[0]);
         }
-        if (array.dimensions() == 0) {
-            throw new SqlException(SqlState.ARRAY_ELEMENT_ERROR, "cannot accumulate empty arrays");
-        }
+        return arrays.build();
     }
 }

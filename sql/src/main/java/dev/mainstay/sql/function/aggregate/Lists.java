@@ -1,19 +1,17 @@
 package dev.mainstay.sql.function.aggregate;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.memory.Growth;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Footprint;
+import dev.mainstay.sql.type.NestedArrayBuilder;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Room;
 import java.io.ByteArrayOutputStream;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -121,54 +119,27 @@ final class Lists {
     /// Arrays of one shape become the parts of an array with one dimension more.
     private static final class Nested implements Aggregate.State {
 
-        private final PgType type;
-        private final List<@Nullable Object> elements = new CheckedList<>();
-        private int count;
-        private int[] lengths = {};
+        private final NestedArrayBuilder arrays;
         private final Growth room = new Growth();
 
         Nested(PgType type) {
-            this.type = ((ArrayCodec) type.codec()).element();
+            this.arrays = new NestedArrayBuilder(((ArrayCodec) type.codec()).element());
         }
 
         @Override
         public void add(@Nullable Object[] arguments) {
-            if (arguments[0] == null) {
-                throw new SqlException(
-                        SqlState.NULL_VALUE_NOT_ALLOWED, "cannot accumulate null arrays");
-            }
-            var array = (PgArray) arguments[0];
-            if (array.dimensions() == 0) {
-                throw new SqlException(
-                        SqlState.ARRAY_ELEMENT_ERROR, "cannot accumulate empty arrays");
-            }
-            if (count++ == 0) {
-                lengths = array.lengths();
-            } else if (!Arrays.equals(lengths, array.lengths())) {
-                throw new SqlException(
-                        SqlState.ARRAY_ELEMENT_ERROR,
-                        "cannot accumulate arrays of different dimensionality");
-            }
-            room.add(Footprint.of(array));
-            elements.addAll(Arrays.asList(array.elements()));
+            room.add(Footprint.of(arguments[0]));
+            arrays.add(arguments[0]);
         }
 
         @Override
         public @Nullable Object result() {
-            if (count == 0) {
-                return null;
-            }
-            int[] shape = new int[lengths.length + 1];
-            shape[0] = count;
-            System.arraycopy(lengths, 0, shape, 1, lengths.length);
-            int[] lowerBounds = new int[shape.length];
-            Arrays.fill(lowerBounds, 1);
-            return new PgArray(type, shape, lowerBounds, elements.toArray());
+            return arrays.size() == 0 ? null : arrays.build();
         }
 
         @Override
         public long bytes() {
-            return 64 + REFERENCE * (long) elements.size();
+            return 64 + REFERENCE * (long) arrays.size();
         }
     }
 }
