@@ -1,5 +1,6 @@
 package dev.mainstay.sql.memory;
 
+import java.util.ArrayList;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -51,11 +52,14 @@ final class HeapWatchdog {
     private final List<GarbageCollectorMXBean> collectors =
             ManagementFactory.getGarbageCollectorMXBeans();
 
-    /// Where each session stood when it last asked for room, or when the shortage began.
+    /// Where each session stood when it last asked for room, or when the heap last had room.
     private final Map<HeapUser, Mark> marks = new HashMap<>();
 
     /// @param request identifies the session's last request for room
-    private record Mark(long request, long allocated) {}
+/// @param wasShort whether the session had to ask for room from then on
+private record Mark(long request, long allocated, boolean wasShort) {}
+
+private record Runaway(HeapUser user, Thread thread) {}
 
     private HeapWatchdog(NodeHeap heap) {
         this.heap = heap;
@@ -74,6 +78,7 @@ final class HeapWatchdog {
         Jvmti.bind();
         // Loads the classes now, since a suspended thread may hold a class loader's lock.
         var _ = isAbortable(Thread.currentThread());
+var _ = Runaway.class.getName();
         long seen = -1;
         while (!Thread.currentThread().isInterrupted()) {
             long count = collections();
@@ -82,11 +87,7 @@ final class HeapWatchdog {
                 heap.noteShortage();
             }
             boolean isShort = heap.isShort();
-            if (isShort) {
-                heap.users().all().forEach(this::watch);
-            } else {
-                marks.clear();
-            }
+watch(isShort);
             LockSupport.parkNanos(isShort ? SHORTAGE_POLL_NANOS : POLL_NANOS);
         }
     }
@@ -99,34 +100,43 @@ final class HeapWatchdog {
         return count;
     }
 
-    private void watch(HeapUser user) {
-        var thread = user.runningThread();
-        if (thread == null) {
-            marks.remove(user);
-            return;
-        }
-        var now = new Mark(user.lastRequest(), user.allocated());
-        var mark = marks.get(user);
-        if (mark == null || mark.request != now.request || mark.allocated > now.allocated) {
-            marks.put(user, now);
-        } else if (now.allocated - mark.allocated >= RUNAWAY_BYTES && suspend(user, thread)) {
-            marks.remove(user);
-            // The wait may be long, and other runaways must be suspended meanwhile.
-            Thread.ofPlatform().name("heap-relief").daemon().start(() -> relieve(user, thread));
-        }
-    }
+/// Suspends all runaways before it inspects any, since the others would allocate meanwhile.
+private void watch(boolean isShort) {
+boolean isCritical = isShort && heap.isCritical();
+var suspended = new ArrayList<Runaway>();
+for (var user : heap.users().all()) {
+var thread = user.runningThread();
+if (thread != null && isRunaway(user, isShort, isCritical) && Jvmti.suspend(thread)) {
+suspended.add(new Runaway(user, thread));
+}
+}
+var abortable = new ArrayList<Runaway>();
+for (var runaway : suspended) {
+if (runaway.thread.equals(runaway.user.runningThread()) && isAbortable(runaway.thread)) {
+abortable.add(runaway);
+} else {
+// The next poll tries again.
+Jvmti.resume(runaway.thread);
+}
+}
+for (var runaway : abortable) {
+marks.remove(runaway.user);
+// The wait may be long, and new runaways must be suspended meanwhile.
+Thread.ofPlatform().name("heap-relief").daemon().start(() -> relieve(runaway.user, runaway.thread));
+}
+marks.keySet().removeIf(user -> user.runningThread() == null);
+}
 
-    /// False if the thread cannot be left where it is now; the next poll tries again.
-    private static boolean suspend(HeapUser user, Thread thread) {
-        if (!isAbortable(thread) || !Jvmti.suspend(thread)) {
-            return false;
-        }
-        if (isAbortable(thread) && thread.equals(user.runningThread())) {
-            return true;
-        }
-        Jvmti.resume(thread);
-        return false;
-    }
+/// @param isCritical there is no time to see whether the session asks for room by itself
+private boolean isRunaway(HeapUser user, boolean isShort, boolean isCritical) {
+var now = new Mark(user.lastRequest(), user.allocated(), isShort);
+var mark = marks.get(user);
+if (mark == null || !(isCritical || (isShort && mark.wasShort)) || mark.request != now.request || mark.allocated > now.allocated) {
+marks.put(user, now);
+return false;
+}
+return now.allocated - mark.allocated >= RUNAWAY_BYTES;
+}
 
     private void relieve(HeapUser user, Thread thread) {
         try {
