@@ -1,9 +1,9 @@
 package dev.mainstay.sql.memory;
 
-import java.util.ArrayList;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +56,10 @@ final class HeapWatchdog {
     private final Map<HeapUser, Mark> marks = new HashMap<>();
 
     /// @param request identifies the session's last request for room
-/// @param wasShort whether the session had to ask for room from then on
-private record Mark(long request, long allocated, boolean wasShort) {}
+    /// @param wasShort whether the session had to ask for room from then on
+    private record Mark(long request, long allocated, boolean wasShort) {}
 
-private record Runaway(HeapUser user, Thread thread) {}
+    private record Runaway(HeapUser user, Thread thread) {}
 
     private HeapWatchdog(NodeHeap heap) {
         this.heap = heap;
@@ -78,7 +78,7 @@ private record Runaway(HeapUser user, Thread thread) {}
         Jvmti.bind();
         // Loads the classes now, since a suspended thread may hold a class loader's lock.
         var _ = isAbortable(Thread.currentThread());
-var _ = Runaway.class.getName();
+        var _ = Runaway.class.getName();
         long seen = -1;
         while (!Thread.currentThread().isInterrupted()) {
             long count = collections();
@@ -87,7 +87,7 @@ var _ = Runaway.class.getName();
                 heap.noteShortage();
             }
             boolean isShort = heap.isShort();
-watch(isShort);
+            watch(isShort);
             LockSupport.parkNanos(isShort ? SHORTAGE_POLL_NANOS : POLL_NANOS);
         }
     }
@@ -100,43 +100,50 @@ watch(isShort);
         return count;
     }
 
-/// Suspends all runaways before it inspects any, since the others would allocate meanwhile.
-private void watch(boolean isShort) {
-boolean isCritical = isShort && heap.isCritical();
-var suspended = new ArrayList<Runaway>();
-for (var user : heap.users().all()) {
-var thread = user.runningThread();
-if (thread != null && isRunaway(user, isShort, isCritical) && Jvmti.suspend(thread)) {
-suspended.add(new Runaway(user, thread));
-}
-}
-var abortable = new ArrayList<Runaway>();
-for (var runaway : suspended) {
-if (runaway.thread.equals(runaway.user.runningThread()) && isAbortable(runaway.thread)) {
-abortable.add(runaway);
-} else {
-// The next poll tries again.
-Jvmti.resume(runaway.thread);
-}
-}
-for (var runaway : abortable) {
-marks.remove(runaway.user);
-// The wait may be long, and new runaways must be suspended meanwhile.
-Thread.ofPlatform().name("heap-relief").daemon().start(() -> relieve(runaway.user, runaway.thread));
-}
-marks.keySet().removeIf(user -> user.runningThread() == null);
-}
+    /// Suspends all runaways before it inspects any, since the others would allocate meanwhile.
+    private void watch(boolean isShort) {
+        boolean isCritical = isShort && heap.isCritical();
+        var suspended = new ArrayList<Runaway>();
+        for (var user : heap.users().all()) {
+            var thread = user.runningThread();
+            if (thread != null && isRunaway(user, isShort, isCritical) && Jvmti.suspend(thread)) {
+                suspended.add(new Runaway(user, thread));
+            }
+        }
+        var abortable = new ArrayList<Runaway>();
+        for (var runaway : suspended) {
+            if (runaway.thread.equals(runaway.user.runningThread())
+                    && isAbortable(runaway.thread)) {
+                abortable.add(runaway);
+            } else {
+                // The next poll tries again.
+                Jvmti.resume(runaway.thread);
+            }
+        }
+        for (var runaway : abortable) {
+            marks.remove(runaway.user);
+            // The wait may be long, and new runaways must be suspended meanwhile.
+            Thread.ofPlatform()
+                    .name("heap-relief")
+                    .daemon()
+                    .start(() -> relieve(runaway.user, runaway.thread));
+        }
+        marks.keySet().removeIf(user -> user.runningThread() == null);
+    }
 
-/// @param isCritical there is no time to see whether the session asks for room by itself
-private boolean isRunaway(HeapUser user, boolean isShort, boolean isCritical) {
-var now = new Mark(user.lastRequest(), user.allocated(), isShort);
-var mark = marks.get(user);
-if (mark == null || !(isCritical || (isShort && mark.wasShort)) || mark.request != now.request || mark.allocated > now.allocated) {
-marks.put(user, now);
-return false;
-}
-return now.allocated - mark.allocated >= RUNAWAY_BYTES;
-}
+    /// @param isCritical there is no time to see whether the session asks for room by itself
+    private boolean isRunaway(HeapUser user, boolean isShort, boolean isCritical) {
+        var now = new Mark(user.lastRequest(), user.allocated(), isShort);
+        var mark = marks.get(user);
+        if (mark == null
+                || !(isCritical || (isShort && mark.wasShort))
+                || mark.request != now.request
+                || mark.allocated > now.allocated) {
+            marks.put(user, now);
+            return false;
+        }
+        return now.allocated - mark.allocated >= RUNAWAY_BYTES;
+    }
 
     private void relieve(HeapUser user, Thread thread) {
         try {

@@ -33,7 +33,7 @@ public final class NodeHeap {
     /// One part of so many stays free for the store and the log.
     private static final int RESERVE = 3;
 
-private static final int CRITICAL_PART = 4;
+    private static final int CRITICAL_PART = 4;
 
     /// Collecting must have left one part of so many more than is needed, or the next would follow
     /// at once.
@@ -106,10 +106,10 @@ private static final int CRITICAL_PART = 4;
         return isShort;
     }
 
-/// Whether so little is left that a runaway could exhaust the heap within milliseconds.
-boolean isCritical() {
-return used.getAsLong() > max - max / CRITICAL_PART;
-}
+    /// Whether so little is left that a runaway could exhaust the heap within milliseconds.
+    boolean isCritical() {
+        return used.getAsLong() > max - max / CRITICAL_PART;
+    }
 
     void noteShortage() {
         boolean isNow;

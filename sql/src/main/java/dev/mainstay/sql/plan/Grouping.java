@@ -23,6 +23,10 @@ final class Grouping {
     private final Query query;
     private final Map<Integer, Expr> grouped;
     private final List<Expr> keys = new ArrayList<>();
+
+    /// The first place of each key.
+    private final Map<Expr, Integer> keyPlaces = new HashMap<>();
+
     private final List<Integer> equalities = new ArrayList<>();
     private final Set<Expr.AggregateCall> calls = new LinkedHashSet<>();
 
@@ -41,10 +45,11 @@ final class Grouping {
         this.hasSets = query.groupingSets.size() > 1;
         for (var clause : query.groupBy) {
             var key = key(clause.group());
-            int place = hasSets ? -1 : keys.indexOf(key);
+            int place = hasSets ? -1 : keyPlaces.getOrDefault(key, -1);
             if (place < 0) {
                 place = keys.size();
                 keys.add(key);
+                keyPlaces.putIfAbsent(key, place);
                 equalities.add(clause.equality());
                 columns.add(
                         hasSets ? new Expr.Var(0, place + 1, key.type(), key.typmod(), 0, 0) : key);
@@ -161,7 +166,7 @@ final class Grouping {
         if (own != null) {
             return columns.get(own);
         }
-        int place = keys.indexOf(expression);
+        int place = keyPlaces.getOrDefault(expression, -1);
         if (place >= 0) {
             return columns.get(place);
         }
@@ -171,7 +176,8 @@ final class Grouping {
                 var arguments = new ArrayList<Expr>();
                 arguments.add(SET);
                 for (var argument : call.arguments()) {
-                    arguments.add(new Expr.Const(Oids.INT4, -1, keys.indexOf(argument), 0));
+                    arguments.add(
+                            new Expr.Const(Oids.INT4, -1, keyPlaces.getOrDefault(argument, -1), 0));
                 }
                 yield new Expr.Grouping(arguments, 0, 0);
             }
@@ -188,7 +194,7 @@ final class Grouping {
 
     /// Aggregates; and columns outside of them that are no keys: they depend on the keys.
     private void collect(Expr expression) {
-        if (columns.contains(expression)) {
+        if (hasSets ? columns.contains(expression) : keyPlaces.containsKey(expression)) {
             return;
         }
         switch (expression) {
@@ -197,6 +203,7 @@ final class Grouping {
             }
             case Expr.Var column -> {
                 if (!column.equals(SET)) {
+                    keyPlaces.putIfAbsent(column, keys.size());
                     keys.add(column);
                     columns.add(column);
                     equalities.add(0);

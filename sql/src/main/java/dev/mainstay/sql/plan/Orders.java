@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 
 /// Compares the order that rows come in with the one that is asked for.
@@ -26,13 +27,13 @@ final class Orders {
     /// Without the keys that are the same in all rows.
     static List<Path.Order> of(JoinGraph graph, List<Expr.SortKey> keys) {
         var order = new ArrayList<Path.Order>(keys.size());
+        var seen = new HashSet<Expr>();
         for (var key : keys) {
             var one = of(graph, key);
             boolean isKnown =
                     graph.level.bits(one.expression()) == 0
                             && !Volatility.isVolatile(one.expression());
-            if (!isKnown
-                    && order.stream().noneMatch(o -> o.expression().equals(one.expression()))) {
+            if (!isKnown && seen.add(one.expression())) {
                 order.add(one);
             }
         }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -56,8 +57,9 @@ record Step(Plan plan, Layout layout, List<Expr.SortKey> order) {
     /// Adds columns for those of these expressions that are computed and not there yet.
     Step withColumns(List<Expr> expressions, Costs costs) {
         var all = new ArrayList<>(layout.columns());
+        var present = new HashSet<>(all);
         for (var expression : expressions) {
-            if (!all.contains(expression) && !(expression instanceof Expr.Const)) {
+            if (!(expression instanceof Expr.Const) && present.add(expression)) {
                 all.add(expression);
             }
         }
