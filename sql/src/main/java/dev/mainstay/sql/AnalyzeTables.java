@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.SessionStmt.VacuumRelation;
 import dev.mainstay.sql.ast.SessionStmt.VacuumStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
@@ -126,7 +127,11 @@ final class AnalyzeTables {
                 for (var kind : List.of(Kind.SCANS, Kind.READ)) {
                     own.put(kind, activity.count(table.oid(), kind));
                 }
-                editor.put(statistics(table));
+                try {
+                    editor.put(statistics(table));
+                } catch (CatalogChangedException _) {
+                    // Another session has stored newer statistics since this snapshot.
+                }
                 // The scans of ANALYZE are no sign that an index is missing.
                 own.forEach((kind, count) ->
                         activity.count(

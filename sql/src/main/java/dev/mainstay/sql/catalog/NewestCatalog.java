@@ -36,7 +36,7 @@ final class NewestCatalog {
 
     private static Relation adjusted(Relation table, Relation old, Snapshot newest) {
         if (table.storage() == old.storage()) {
-            return with(table, table.storage(), columns(table, old), indexes(table, old));
+            return with(table, table, table.storage(), columns(table, old), indexes(table, old));
         }
         // After TRUNCATE or a rewrite the old rows are read, if the newest catalog can decode them.
         // Otherwise the table is empty, as it is in PostgreSQL after every rewrite.
@@ -53,7 +53,7 @@ final class NewestCatalog {
                 old.indexes().stream()
                         .map(index -> isPlain(index) ? index : index.unusable(index.storage()))
                         .toList();
-        return with(table, old.storage(), old.columns(), indexes);
+        return with(table, old, old.storage(), old.columns(), indexes);
     }
 
     /// The stored SQL of other indexes may name what has been renamed since.
@@ -64,7 +64,7 @@ final class NewestCatalog {
 
     private static Relation empty(Relation table) {
         var indexes = table.indexes().stream().map(index -> index.unusable(NO_ROWS)).toList();
-        return with(table, NO_ROWS, table.columns(), indexes);
+        return with(table, table, NO_ROWS, table.columns(), indexes);
     }
 
     /// The planner must not rely on a NOT NULL that is newer than the rows.
@@ -93,8 +93,13 @@ final class NewestCatalog {
                 && old.parts().equals(index.parts());
     }
 
+    /// @param rules the descriptor whose constraints and triggers fit the columns
     private static Relation with(
-            Relation table, int storage, List<Column> columns, List<Index> indexes) {
+            Relation table,
+            Relation rules,
+            int storage,
+            List<Column> columns,
+            List<Index> indexes) {
         return new Relation(
                 table.oid(),
                 table.namespace(),
@@ -103,7 +108,7 @@ final class NewestCatalog {
                 table.owner(),
                 columns,
                 indexes,
-                table.constraints(),
+                rules.constraints(),
                 storage,
                 table.definition(),
                 table.sequence(),
@@ -114,7 +119,7 @@ final class NewestCatalog {
                 table.isPopulated(),
                 table.options(),
                 table.version(),
-                table.references(),
-                table.triggers());
+                rules.references(),
+                rules.triggers());
     }
 }

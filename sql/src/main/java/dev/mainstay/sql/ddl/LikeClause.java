@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableElement.LikeOption;
 import dev.mainstay.sql.ast.TableElement.TableLikeClause;
 import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
@@ -48,6 +49,9 @@ final class LikeClause {
                     .at(clause.relation().location() + 1);
         }
         ddl.permissions().checkRead(source);
+        if (Integer.compareUnsigned(source.oid(), CatalogKeys.FIRST_OID) >= 0) {
+            ddl.locks.lockShared(source);
+        }
     }
 
     private boolean has(LikeOption option) {
@@ -202,6 +206,7 @@ final class LikeClause {
         copy.parts = parts;
         copy.included = index.included().stream().map(columns::get).toList();
         copy.storage = oid;
+        copy.isValid = true;
         table.add(copy.as(oid));
         copies.put(index.oid(), oid);
         for (var reference : source.references()) {

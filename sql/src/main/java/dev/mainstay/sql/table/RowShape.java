@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class RowShape {
 
     private static final int WHOLE = 0;
-    private static final int XMIN = -3;
+    private static final int XMIN = -2;
     private static final int TABLE = -6;
 
     private final TableLayout layout;
@@ -64,7 +64,14 @@ final class RowShape {
             case WHOLE -> whole(key, value, offset);
             case Plan.ROW_KEY -> key;
             case Plan.ROW_REVISION -> revision;
-            case XMIN -> revision & 0xFFFF_FFFFL;
+            case XMIN -> {
+                // The commit assigns the revision.
+                if (revision == 0) {
+                    throw SqlException.unsupported(
+                            "xmin of a row that this transaction has written");
+                }
+                yield revision & 0xFFFF_FFFFL;
+            }
             case TABLE -> (long) layout.table().oid();
             default -> throw SqlException.unsupported("this system column");
         };
