@@ -231,8 +231,10 @@ final class QueryPlanner {
             return keys.isEmpty() ? first(step) : unique(step, keys);
         }
         var order = new ArrayList<>(keys(query.orderBy));
+        var seen = new HashSet<Expr>();
+        order.forEach(key -> seen.add(key.expression()));
         for (var key : keys) {
-            if (order.stream().noneMatch(k -> k.expression().equals(key.expression()))) {
+            if (seen.add(key.expression())) {
                 order.add(key);
             }
         }
@@ -254,11 +256,10 @@ final class QueryPlanner {
         var places = new ArrayList<Integer>();
         var equalities = new ArrayList<Integer>();
         var slots = new ArrayList<Expr>();
+        var byKey = new HashMap<Expr, Integer>();
+        keys.forEach(key -> byKey.put(key.expression(), key.equality()));
         for (var column : step.layout().columns()) {
-            int equality = 0;
-            for (var key : keys) {
-                equality = key.expression().equals(column) ? key.equality() : equality;
-            }
+            int equality = byKey.getOrDefault(column, 0);
             places.add(places.size());
             equalities.add(equality);
             slots.add(new Expr.Slot(0, slots.size(), column.type(), column.typmod()));
