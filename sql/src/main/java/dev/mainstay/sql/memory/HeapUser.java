@@ -4,7 +4,6 @@ import com.sun.management.ThreadMXBean;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import java.lang.management.ManagementFactory;
-import org.jspecify.annotations.Nullable;
 
 /// One session as [NodeHeap] sees it: something that holds memory, and can be made to give it up.
 /// The session's thread calls [#begin], [#check] and [#end]; any thread may stop it.
@@ -40,15 +39,15 @@ public final class HeapUser {
     /// Written under `this`, as the three fields below.
     private volatile State state = State.IDLE;
 
-    private volatile Thread thread = Thread.currentThread();
+    private volatile long thread;
     private volatile long allocatedAtBegin;
     private volatile boolean isTerminated;
 
     /// Whether a statement was refused since the heap last had room. Written by [HeapUsers].
     volatile boolean wasRefused;
 
-    /// The thread's count of allocated bytes when it last asked for room. Written by that thread.
-    private volatile long allocatedAtRequest;
+    /// The thread's count of allocated bytes when it last asked for room.
+    private long allocatedAtRequest;
 
     /// Until the thread's count reaches this, the session cannot have grown beyond its quota.
     private long allocatedAtQuota;
@@ -61,7 +60,7 @@ public final class HeapUser {
     /// The calling thread begins to work on a message of the client.
     public synchronized void begin() {
         end();
-        thread = Thread.currentThread();
+        thread = Thread.currentThread().threadId();
         allocatedAtBegin = THREADS.getCurrentThreadAllocatedBytes();
         state = State.RUNNING;
     }
@@ -87,7 +86,7 @@ public final class HeapUser {
             long allocated = THREADS.getCurrentThreadAllocatedBytes();
             if (Math.abs(allocated - allocatedAtRequest) >= NodeHeap.LARGE) {
                 allocatedAtRequest = allocated;
-                heap.relieve(this);
+                heap.relieve();
             }
         }
         if (state == State.STOPPED) {
@@ -135,22 +134,11 @@ public final class HeapUser {
     long allocated() {
         return state == State.IDLE
                 ? 0
-                : Math.max(
-                        0, THREADS.getThreadAllocatedBytes(thread.threadId()) - allocatedAtBegin);
+                : Math.max(0, THREADS.getThreadAllocatedBytes(thread) - allocatedAtBegin);
     }
 
     boolean isCaller() {
-        return Thread.currentThread().equals(runningThread());
-    }
-
-    /// Null while the session is idle.
-    @Nullable Thread runningThread() {
-        return state == State.IDLE ? null : thread;
-    }
-
-    /// A number that changes whenever the session asks for room in [#check].
-    long lastRequest() {
-        return allocatedAtRequest;
+        return state != State.IDLE && thread == Thread.currentThread().threadId();
     }
 
     public boolean isStopped() {

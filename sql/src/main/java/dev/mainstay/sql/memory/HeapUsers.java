@@ -43,10 +43,6 @@ final class HeapUsers {
         users.remove(user);
     }
 
-    Iterable<HeapUser> all() {
-        return users;
-    }
-
     /// The session that the calling thread works for.
     @Nullable HeapUser caller() {
         return users.stream().filter(HeapUser::isCaller).findAny().orElse(null);

@@ -3,18 +3,18 @@ package dev.mainstay.sql.memory;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import javax.management.NotificationEmitter;
 
 /// The heap of the node, of which sessions may take two thirds; the rest is for the store and the
 /// log. Any thread.
 ///
 /// Whoever is about to take a [#LARGE] piece asks first. Everybody else is made to ask by
-/// [HeapUser#check] or by [HeapWatchdog] once a garbage collection has left the heap short. If
-/// there is no room, the sessions that hold the most give way ([HeapUsers]), so small statements go
-/// on.
+/// [HeapUser#check] once a garbage collection has left the heap short. If there is no room, the
+/// sessions that hold the most give way ([HeapUsers]), so small statements go on.
 ///
 /// What is free is measured, not counted: nobody has to give anything back, and copies that a
 /// library makes are seen too.
@@ -26,14 +26,17 @@ public final class NodeHeap {
     public static final NodeHeap OF_PROCESS =
             new NodeHeap(NodeHeap::used, Runtime.getRuntime().maxMemory(), System::gc);
 
+    // `Interrupts` notices a full collection at once, but may miss a young one.
     static {
-        var _ = HeapWatchdog.start(OF_PROCESS);
+        for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            if (collector instanceof NotificationEmitter emitter) {
+                emitter.addNotificationListener((_, _) -> OF_PROCESS.noteShortage(), null, null);
+            }
+        }
     }
 
     /// One part of so many stays free for the store and the log.
     private static final int RESERVE = 3;
-
-    private static final int CRITICAL_PART = 4;
 
     /// Collecting must have left one part of so many more than is needed, or the next would follow
     /// at once.
@@ -106,12 +109,7 @@ public final class NodeHeap {
         return isShort;
     }
 
-    /// Whether so little is left that a runaway could exhaust the heap within milliseconds.
-    boolean isCritical() {
-        return used.getAsLong() > max - max / CRITICAL_PART;
-    }
-
-    void noteShortage() {
+    private void noteShortage() {
         boolean isNow;
         // A thread that measured earlier must not overwrite what another one measured later.
         synchronized (shortageLock) {
@@ -168,10 +166,10 @@ public final class NodeHeap {
         }
     }
 
-    /// Waits until the heap is short no more, or nobody is left who could give way. `caller` may be
-    /// stopped meanwhile.
-    void relieve(HeapUser caller) {
-        var _ = await(0, PATIENCE_NANOS, caller);
+    /// Waits until the heap is short no more, or nobody is left who could give way. The caller may
+    /// be stopped meanwhile.
+    void relieve() {
+        var _ = await(0, PATIENCE_NANOS);
         noteShortage();
     }
 
@@ -188,8 +186,7 @@ public final class NodeHeap {
     }
 
     private boolean promise(long bytes, long patience) {
-        if (!isFree(bytes + promisedToOthers())
-                && !await(bytes, patience, patience == 0 ? null : users.caller())) {
+        if (!isFree(bytes + promisedToOthers()) && !await(bytes, patience)) {
             return false;
         }
         promises.put(
@@ -217,9 +214,10 @@ public final class NodeHeap {
 
     /// Waits until garbage was collected, or others are done or have given way. False if the caller
     /// has to give way, or nobody can.
-    private synchronized boolean await(long bytes, long patience, @Nullable HeapUser caller) {
+    private synchronized boolean await(long bytes, long patience) {
         long begin = System.nanoTime();
         int seen = deadEnds;
+        var caller = patience == 0 ? null : users.caller();
         while (!isFree(bytes + promisedToOthers())) {
             boolean isFull = !isFree(bytes + max / GAIN);
             if ((isFull && deadEnds != seen) || (caller != null && caller.isStopped())) {
