@@ -1,8 +1,8 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Fault;
-import dev.mainstay.client.internal.Methods;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.CallFailure;
+import dev.mainstay.client.internal.NodeConnection;
+import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.ChangeMembersRequest;
 import dev.mainstay.client.proto.ChangeMembersResponse;
 import dev.mainstay.client.proto.CompactionRequest;
@@ -87,11 +87,11 @@ public final class Admin {
 
     public CompletionStage<Members> membersAsync() {
         return calls.start(
-                Methods.MEMBERS,
+                RpcMethods.MEMBERS,
                 MembersRequest.getDefaultInstance(),
                 new Pending<MembersResponse, Members>() {
                     @Override
-                    Members convert(MembersResponse answer, Node from) {
+                    Members convert(MembersResponse answer, NodeConnection from) {
                         return new Members(
                                 Member.of(answer.getMembersList()),
                                 answer.getLeader(),
@@ -118,12 +118,12 @@ public final class Admin {
                         .setTimeoutMillis(calls.timeout().toMillis())
                         .build();
         return calls.start(
-                Methods.TRANSFER,
+                RpcMethods.TRANSFER,
                 request,
                 calls.deadline() + GRACE_NANOS,
                 new Pending<TransferResponse, String>() {
                     @Override
-                    String convert(TransferResponse answer, Node from) {
+                    String convert(TransferResponse answer, NodeConnection from) {
                         return answer.getLeader();
                     }
                 });
@@ -144,11 +144,11 @@ public final class Admin {
         var request =
                 DigestRequest.newBuilder().setAtLeast(atLeast).setRecompute(recompute).build();
         return calls.start(
-                Methods.DIGEST,
+                RpcMethods.DIGEST,
                 request,
                 new Pending<DigestResponse, Digest>() {
                     @Override
-                    Digest convert(DigestResponse answer, Node from) {
+                    Digest convert(DigestResponse answer, NodeConnection from) {
                         return new Digest(
                                 answer.getIndex(),
                                 answer.getRevision(),
@@ -173,11 +173,11 @@ public final class Admin {
         }
         var request = ChangeMembersRequest.newBuilder().setRemove(name);
         return calls.start(
-                Methods.CHANGE_MEMBERS,
+                RpcMethods.CHANGE_MEMBERS,
                 request.build(),
                 new Pending<ChangeMembersResponse, List<Member>>() {
                     @Override
-                    List<Member> convert(ChangeMembersResponse answer, Node from) {
+                    List<Member> convert(ChangeMembersResponse answer, NodeConnection from) {
                         return Member.of(answer.getMembersList());
                     }
                 });
@@ -189,11 +189,11 @@ public final class Admin {
 
     public CompletionStage<NodeStatus> statusAsync() {
         return calls.start(
-                Methods.STATUS,
+                RpcMethods.STATUS,
                 StatusRequest.getDefaultInstance(),
                 new Pending<StatusResponse, NodeStatus>() {
                     @Override
-                    NodeStatus convert(StatusResponse answer, Node from) {
+                    NodeStatus convert(StatusResponse answer, NodeConnection from) {
                         return new NodeStatus(
                                 answer.getVersion(),
                                 answer.getHeader().getMemberId(),
@@ -216,11 +216,11 @@ public final class Admin {
 
     public CompletionStage<KvHash> hashKvAsync(long revision) {
         return calls.start(
-                Methods.HASH_KV,
+                RpcMethods.HASH_KV,
                 HashKVRequest.newBuilder().setRevision(revision).build(),
                 new Pending<HashKVResponse, KvHash>() {
                     @Override
-                    KvHash convert(HashKVResponse answer, Node from) {
+                    KvHash convert(HashKVResponse answer, NodeConnection from) {
                         return new KvHash(
                                 answer.getHash(),
                                 answer.getCompactRevision(),
@@ -238,16 +238,16 @@ public final class Admin {
     /// @return a stage of the newest revision
     public CompletionStage<Long> compactAsync(long revision) {
         return calls.start(
-                Methods.COMPACT,
+                RpcMethods.COMPACT,
                 CompactionRequest.newBuilder().setRevision(revision).build(),
                 new Pending<CompactionResponse, Long>() {
                     @Override
-                    Long convert(CompactionResponse answer, Node from) {
+                    Long convert(CompactionResponse answer, NodeConnection from) {
                         return answer.getHeader().getRevision();
                     }
 
                     @Override
-                    public void failed(Fault fault) {
+                    public void failed(CallFailure fault) {
                         var failure = Faults.of(fault);
                         // An earlier attempt did it, and its answer was lost.
                         if (failure instanceof CompactedException && fault.maybeExecuted()) {

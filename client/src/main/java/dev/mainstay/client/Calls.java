@@ -1,8 +1,8 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Cluster;
-import dev.mainstay.client.internal.Method;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.ClusterConnection;
+import dev.mainstay.client.internal.NodeConnection;
+import dev.mainstay.client.internal.RpcMethod;
 import java.time.Duration;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// @param timeout from the start of a call to its deadline
 /// @param pin the only node to ask; null = any
 /// @param tokens hears the revision of every answer
-record Calls(Cluster cluster, Duration timeout, @Nullable Node pin, LongConsumer tokens) {
+record Calls(
+        ClusterConnection cluster,
+        Duration timeout,
+        @Nullable NodeConnection pin,
+        LongConsumer tokens) {
 
     long deadline() {
         return System.nanoTime() + Mainstay.nanos(timeout);
@@ -52,12 +56,12 @@ record Calls(Cluster cluster, Duration timeout, @Nullable Node pin, LongConsumer
     }
 
     /// Sends `message`, and completes `pending` with what becomes of it.
-    <Q, A, P extends Pending<A, ?>> P start(Method<Q, A> method, Q message, P pending) {
+    <Q, A, P extends Pending<A, ?>> P start(RpcMethod<Q, A> method, Q message, P pending) {
         return start(method, message, deadline(), pending);
     }
 
     <Q, A, P extends Pending<A, ?>> P start(
-            Method<Q, A> method, Q message, long deadline, P pending) {
+            RpcMethod<Q, A> method, Q message, long deadline, P pending) {
         pending.runs(cluster.start(method, message, deadline, pin, pending));
         return pending;
     }

@@ -1,11 +1,13 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Fault;
-import dev.mainstay.client.internal.Methods;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.CallFailure;
+import dev.mainstay.client.internal.NodeConnection;
+import dev.mainstay.client.internal.Receiver;
+import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.CommitRequest;
 import dev.mainstay.client.proto.CommitResponse;
 import dev.mainstay.client.proto.RangeRequest;
+import dev.mainstay.client.proto.ReadMode;
 import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.ReadResponse;
 import dev.mainstay.client.proto.TxnRequest;
@@ -57,7 +59,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
             send();
         } else {
             // Works without a leader.
-            look(dev.mainstay.client.proto.ReadMode.LOCAL);
+            look(ReadMode.LOCAL);
         }
         return this;
     }
@@ -85,25 +87,25 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
                     current);
             return;
         }
-        runs(calls.cluster().start(Methods.COMMIT, request, deadline, calls.pin(), this));
+        runs(calls.cluster().start(RpcMethods.COMMIT, request, deadline, calls.pin(), this));
     }
 
     /// Learns a revision, then sends.
-    private void look(dev.mainstay.client.proto.ReadMode mode) {
+    private void look(ReadMode mode) {
         var request = ReadRequest.newBuilder().setMode(mode).setRange(ANY_KEY).build();
-        runs(calls.cluster().start(Methods.READ, request, deadline, calls.pin(), new Look()));
+        runs(calls.cluster().start(RpcMethods.READ, request, deadline, calls.pin(), new Look()));
     }
 
-    private final class Look implements dev.mainstay.client.internal.Receiver<ReadResponse> {
+    private final class Look implements Receiver<ReadResponse> {
 
         @Override
-        public void answered(ReadResponse answer, Node from) {
+        public void answered(ReadResponse answer, NodeConnection from) {
             calls.saw(answer.getRange().getHeader().getRevision());
             send();
         }
 
         @Override
-        public void failed(Fault fault) {
+        public void failed(CallFailure fault) {
             completeExceptionally(Faults.of(fault.ofAReading()));
         }
     }
@@ -124,7 +126,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
     }
 
     @Override
-    R convert(CommitResponse answer, Node from) {
+    R convert(CommitResponse answer, NodeConnection from) {
         var sentAs = sentAs();
         if (isIdChosen) {
             calls.ends(sentAs, true);
@@ -134,7 +136,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
     }
 
     @Override
-    public void failed(Fault fault) {
+    public void failed(CallFailure fault) {
         var sentAs = sentAs();
         if (!Faults.isExpired(fault)) {
             fail(Faults.of(isRepetition ? fault.inDoubt() : fault, sentAs), sentAs);
@@ -149,7 +151,7 @@ abstract class Commit<R> extends Pending<CommitResponse, R> {
             // A node that is cut off would say the same old revision again.
             id = null;
             calls.cluster().revisions().forget();
-            look(dev.mainstay.client.proto.ReadMode.STRICT);
+            look(ReadMode.STRICT);
         }
     }
 }

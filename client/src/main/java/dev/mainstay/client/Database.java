@@ -1,7 +1,7 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Cluster;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.ClusterConnection;
+import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.Threads;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public final class Database implements KeyValueStore, AutoCloseable {
     private final StoreCalls store;
     private final boolean isView;
 
-    Database(Cluster cluster, Duration timeout) {
+    Database(ClusterConnection cluster, Duration timeout) {
         this(new Calls(cluster, timeout, null, ignored -> {}), false);
     }
 
@@ -32,7 +32,7 @@ public final class Database implements KeyValueStore, AutoCloseable {
         this.isView = isView;
     }
 
-    private Database view(Duration timeout, @Nullable Node pin) {
+    private Database view(Duration timeout, @Nullable NodeConnection pin) {
         return new Database(new Calls(calls.cluster(), timeout, pin, calls.tokens()), true);
     }
 

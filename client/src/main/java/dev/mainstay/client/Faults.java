@@ -1,6 +1,6 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Fault;
+import dev.mainstay.client.internal.CallFailure;
 import java.util.Set;
 
 /// From what a node said to what a user catches.
@@ -19,12 +19,12 @@ final class Faults {
 
     private Faults() {}
 
-    static MainstayException of(Fault fault) {
+    static MainstayException of(CallFailure fault) {
         return fault.isFinal() ? decided(fault) : undecided(fault);
     }
 
     /// For a transaction, which has an id to ask about.
-    static MainstayException of(Fault fault, TransactionId id) {
+    static MainstayException of(CallFailure fault, TransactionId id) {
         // An earlier attempt may have been carried out, and this answer is not about the id.
         if (fault.maybeExecuted() && !(fault.isFinal() && isVerdict(fault))) {
             return new OutcomeUnknownException(
@@ -35,7 +35,7 @@ final class Faults {
 
     /// Whether the answer is what the log decided under the transaction's id, and not merely this
     /// node's refusal of this attempt.
-    private static boolean isVerdict(Fault fault) {
+    private static boolean isVerdict(CallFailure fault) {
         if (fault.says("too many operations")) {
             // How many are too many is a setting of each node.
             return false;
@@ -43,11 +43,11 @@ final class Faults {
         return VERDICTS.contains(decided(fault).getClass());
     }
 
-    static boolean isExpired(Fault fault) {
+    static boolean isExpired(CallFailure fault) {
         return fault.isFinal() && fault.says("expired");
     }
 
-    private static MainstayException undecided(Fault fault) {
+    private static MainstayException undecided(CallFailure fault) {
         if (fault.isClosed()) {
             return new ClosedException(fault.maybeExecuted(), cause(fault));
         }
@@ -58,7 +58,7 @@ final class Faults {
         return new UnavailableException("no answer: " + story, fault.maybeExecuted(), cause(fault));
     }
 
-    private static MainstayException decided(Fault fault) {
+    private static MainstayException decided(CallFailure fault) {
         var text = fault.text();
         var cause = cause(fault);
         if (text.contains("lease not found")) {
@@ -93,17 +93,17 @@ final class Faults {
         };
     }
 
-    private static String story(Fault fault) {
+    private static String story(CallFailure fault) {
         return "%d attempts, the last at %s: %s"
                 .formatted(fault.attempts(), fault.node(), said(fault));
     }
 
-    private static String said(Fault fault) {
+    private static String said(CallFailure fault) {
         var status = fault.status();
         return fault.text().isEmpty() ? status.getCode().name() : fault.text();
     }
 
-    private static Throwable cause(Fault fault) {
+    private static Throwable cause(CallFailure fault) {
         return fault.status().asException();
     }
 }

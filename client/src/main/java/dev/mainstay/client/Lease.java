@@ -1,9 +1,9 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Fault;
-import dev.mainstay.client.internal.Methods;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.CallFailure;
+import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.Receiver;
+import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.internal.Threads;
 import dev.mainstay.client.proto.LeaseKeepAliveRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveResponse;
@@ -179,7 +179,7 @@ public final class Lease implements AutoCloseable {
         var unused =
                 calls.cluster()
                         .start(
-                                Methods.KEEP_ALIVE,
+                                RpcMethods.KEEP_ALIVE,
                                 request,
                                 deadline,
                                 calls.pin(),
@@ -198,7 +198,7 @@ public final class Lease implements AutoCloseable {
         }
 
         @Override
-        public void answered(LeaseKeepAliveResponse answer, Node from) {
+        public void answered(LeaseKeepAliveResponse answer, NodeConnection from) {
             if (answer.getTTL() > 0) {
                 long granted = TimeUnit.SECONDS.toNanos(answer.getTTL());
                 synchronized (lock) {
@@ -214,7 +214,7 @@ public final class Lease implements AutoCloseable {
         }
 
         @Override
-        public void failed(Fault fault) {
+        public void failed(CallFailure fault) {
             renewIn(Math.min(ttl.toNanos() / 10, RETRY_NANOS_MAX));
             ended.run();
         }

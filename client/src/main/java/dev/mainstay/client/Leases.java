@@ -1,8 +1,8 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Fault;
-import dev.mainstay.client.internal.Methods;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.CallFailure;
+import dev.mainstay.client.internal.NodeConnection;
+import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.LeaseGrantRequest;
 import dev.mainstay.client.proto.LeaseGrantResponse;
 import dev.mainstay.client.proto.LeaseLeasesRequest;
@@ -57,11 +57,11 @@ public final class Leases {
             id = RANDOM.nextLong(1, Long.MAX_VALUE);
             sentAt = System.nanoTime();
             var request = LeaseGrantRequest.newBuilder().setTTL(seconds).setID(id).build();
-            runs(calls.cluster().start(Methods.GRANT, request, deadline, calls.pin(), this));
+            runs(calls.cluster().start(RpcMethods.GRANT, request, deadline, calls.pin(), this));
         }
 
         @Override
-        Lease convert(LeaseGrantResponse answer, Node from) {
+        Lease convert(LeaseGrantResponse answer, NodeConnection from) {
             calls.saw(answer.getHeader().getRevision());
             return lease(answer.getTTL());
         }
@@ -82,7 +82,7 @@ public final class Leases {
         }
 
         @Override
-        public void failed(Fault fault) {
+        public void failed(CallFailure fault) {
             var failure = Faults.of(fault);
             if (!(failure instanceof LeaseExistsException)) {
                 completeExceptionally(failure);
@@ -104,11 +104,11 @@ public final class Leases {
     public CompletionStage<LeaseTimes> timeToLiveAsync(long id, boolean withKeys) {
         var request = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(withKeys).build();
         return calls.start(
-                Methods.TIME_TO_LIVE,
+                RpcMethods.TIME_TO_LIVE,
                 request,
                 new Pending<LeaseTimeToLiveResponse, LeaseTimes>() {
                     @Override
-                    LeaseTimes convert(LeaseTimeToLiveResponse answer, Node from) {
+                    LeaseTimes convert(LeaseTimeToLiveResponse answer, NodeConnection from) {
                         if (answer.getTTL() < 0) {
                             throw new LeaseNotFoundException("no lease " + id, null);
                         }
@@ -127,11 +127,11 @@ public final class Leases {
 
     public CompletionStage<List<Long>> listAsync() {
         return calls.start(
-                Methods.LEASES,
+                RpcMethods.LEASES,
                 LeaseLeasesRequest.getDefaultInstance(),
                 new Pending<LeaseLeasesResponse, List<Long>>() {
                     @Override
-                    List<Long> convert(LeaseLeasesResponse answer, Node from) {
+                    List<Long> convert(LeaseLeasesResponse answer, NodeConnection from) {
                         return answer.getLeasesList().stream().map(LeaseStatus::getID).toList();
                     }
                 });
@@ -149,17 +149,17 @@ public final class Leases {
 
     static CompletionStage<Long> revoke(Calls calls, long id) {
         return calls.start(
-                Methods.REVOKE,
+                RpcMethods.REVOKE,
                 LeaseRevokeRequest.newBuilder().setID(id).build(),
                 new Pending<LeaseRevokeResponse, Long>() {
                     @Override
-                    Long convert(LeaseRevokeResponse answer, Node from) {
+                    Long convert(LeaseRevokeResponse answer, NodeConnection from) {
                         calls.saw(answer.getHeader().getRevision());
                         return answer.getHeader().getRevision();
                     }
 
                     @Override
-                    public void failed(Fault fault) {
+                    public void failed(CallFailure fault) {
                         var failure = Faults.of(fault);
                         // An earlier attempt revoked it, and its answer was lost.
                         if (failure instanceof LeaseNotFoundException && fault.maybeExecuted()) {

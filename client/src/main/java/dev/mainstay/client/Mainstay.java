@@ -1,8 +1,8 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Cluster;
+import dev.mainstay.client.internal.Authentication;
+import dev.mainstay.client.internal.ClusterConnection;
 import dev.mainstay.client.internal.NettyTransport;
-import dev.mainstay.client.internal.SignOn;
 import dev.mainstay.client.internal.Transport;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
@@ -78,7 +78,7 @@ public final class Mainstay {
         private @Nullable Path authority;
         private @Nullable Path certificate;
         private @Nullable Path key;
-        private @Nullable SignOn user;
+        private @Nullable Authentication user;
 
         private Builder(String... endpoints) {
             for (var endpoint : endpoints) {
@@ -139,7 +139,9 @@ public final class Mainstay {
         /// Signs on with a password, once the cluster asks for users. Use TLS with it beyond this
         /// machine. A wrong password shows in the first call, as a [RefusedException].
         public Builder user(String name, String password) {
-            user = new SignOn(Objects.requireNonNull(name), Objects.requireNonNull(password));
+            user =
+                    new Authentication(
+                            Objects.requireNonNull(name), Objects.requireNonNull(password));
             return this;
         }
 
@@ -168,12 +170,12 @@ public final class Mainstay {
 
         Database connect(Transport transport) {
             var settings =
-                    new Cluster.Settings(
+                    new ClusterConnection.Settings(
                             List.copyOf(endpoints),
                             discovers,
                             preferred,
                             Duration.ofNanos(nanos(attemptTimeout)));
-            return new Database(Cluster.open(settings, transport), timeout);
+            return new Database(ClusterConnection.open(settings, transport), timeout);
         }
     }
 }

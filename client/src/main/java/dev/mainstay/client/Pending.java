@@ -1,7 +1,7 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Fault;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.CallFailure;
+import dev.mainstay.client.internal.NodeConnection;
 import dev.mainstay.client.internal.Receiver;
 import dev.mainstay.client.internal.UnaryCall;
 import java.util.concurrent.CompletableFuture;
@@ -18,9 +18,9 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
     // Set by the thread that starts the call, read by the one that cancels.
     private volatile @Nullable UnaryCall<?, ?> call;
 
-    abstract R convert(A answer, Node from);
+    abstract R convert(A answer, NodeConnection from);
 
-    MainstayException convert(Fault fault) {
+    MainstayException convert(CallFailure fault) {
         return Faults.of(fault);
     }
 
@@ -41,7 +41,7 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
     }
 
     @Override
-    public void answered(A answer, Node from) {
+    public void answered(A answer, NodeConnection from) {
         try {
             give(convert(answer, from));
         } catch (MainstayException e) {
@@ -50,7 +50,7 @@ abstract class Pending<A, R> extends CompletableFuture<R> implements Receiver<A>
     }
 
     @Override
-    public void failed(Fault fault) {
+    public void failed(CallFailure fault) {
         completeExceptionally(convert(fault));
     }
 

@@ -1,7 +1,7 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Methods;
-import dev.mainstay.client.internal.Node;
+import dev.mainstay.client.internal.NodeConnection;
+import dev.mainstay.client.internal.RpcMethods;
 import dev.mainstay.client.proto.CommitResponse;
 import dev.mainstay.client.proto.OutcomeRequest;
 import dev.mainstay.client.proto.OutcomeResponse;
@@ -28,11 +28,11 @@ final class StoreCalls implements KeyValueStore {
         var request = ReadRequest.newBuilder().setRange(options.request(range));
         options.modeOr(ReadMode.strict()).writeTo(request);
         return calls.start(
-                Methods.READ,
+                RpcMethods.READ,
                 request.build(),
                 new Pending<ReadResponse, RangeResult>() {
                     @Override
-                    RangeResult convert(ReadResponse answer, Node from) {
+                    RangeResult convert(ReadResponse answer, NodeConnection from) {
                         calls.saw(answer.getRange().getHeader().getRevision());
                         return RangeResult.of(answer.getRange(), staleness(answer), from.address());
                     }
@@ -98,11 +98,11 @@ final class StoreCalls implements KeyValueStore {
     CompletionStage<Outcome> outcomeAsync(TransactionId id) {
         var request = OutcomeRequest.newBuilder().setId(id.wire()).setSince(id.since()).build();
         return calls.start(
-                Methods.OUTCOME,
+                RpcMethods.OUTCOME,
                 request,
                 new Pending<OutcomeResponse, Outcome>() {
                     @Override
-                    Outcome convert(OutcomeResponse answer, Node from) {
+                    Outcome convert(OutcomeResponse answer, NodeConnection from) {
                         var state =
                                 switch (answer.getState()) {
                                     case COMMITTED -> Outcome.State.COMMITTED;

@@ -1,7 +1,7 @@
 package dev.mainstay.client;
 
-import dev.mainstay.client.internal.Fault;
-import dev.mainstay.client.internal.WatchStream;
+import dev.mainstay.client.internal.CallFailure;
+import dev.mainstay.client.internal.ResumingWatch;
 import dev.mainstay.client.proto.Event;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// the node's sending; nothing is dropped, and little is held here. Close it when done.
 public final class Watch implements AutoCloseable {
 
-    private final WatchStream stream;
+    private final ResumingWatch stream;
     private final Calls calls;
     private final CompletableFuture<Watch> ready = new CompletableFuture<>();
 
@@ -42,7 +42,7 @@ public final class Watch implements AutoCloseable {
     private Watch(Calls calls, KeyRange range, WatchOptions options) {
         this.calls = calls;
         stream =
-                new WatchStream(
+                new ResumingWatch(
                         calls.cluster(),
                         options.request(range),
                         options.startRevision(),
@@ -68,7 +68,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /// Puts into the buffer what the stream brings; on the event loop.
-    private final class Buffer implements WatchStream.Sink {
+    private final class Buffer implements ResumingWatch.Sink {
 
         @Override
         public void created(long revision) {
@@ -124,7 +124,7 @@ public final class Watch implements AutoCloseable {
         }
 
         @Override
-        public void failed(Fault fault) {
+        public void failed(CallFailure fault) {
             end(Faults.of(fault));
         }
 

@@ -11,6 +11,7 @@ import dev.mainstay.client.proto.RangeResponse;
 import dev.mainstay.client.proto.RequestOp;
 import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.client.proto.ResponseOp;
+import dev.mainstay.client.proto.TransactionId;
 import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.TxnResponse;
 import io.grpc.ManagedChannel;
@@ -96,7 +97,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /// What an id was answered, if it was carried out.
-    synchronized @Nullable CommitResponse outcome(dev.mainstay.client.proto.TransactionId id) {
+    synchronized @Nullable CommitResponse outcome(TransactionId id) {
         return outcomes.get(text(id));
     }
 
@@ -116,7 +117,7 @@ final class FakeCluster implements AutoCloseable {
         return answer;
     }
 
-    private static String text(dev.mainstay.client.proto.TransactionId id) {
+    private static String text(TransactionId id) {
         return id.getHigh() + "/" + id.getLow();
     }
 

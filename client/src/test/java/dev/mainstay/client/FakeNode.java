@@ -17,6 +17,7 @@ import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.MembersResponse;
 import dev.mainstay.client.proto.OutcomeRequest;
 import dev.mainstay.client.proto.OutcomeResponse;
+import dev.mainstay.client.proto.ReadMode;
 import dev.mainstay.client.proto.ReadRequest;
 import dev.mainstay.client.proto.ReadResponse;
 import dev.mainstay.client.proto.StoreGrpc;
@@ -218,9 +219,7 @@ final class FakeNode {
         public void read(ReadRequest request, StreamObserver<ReadResponse> to) {
             reads.add(request);
             meet(
-                    request.getMode() == dev.mainstay.client.proto.ReadMode.LOCAL
-                            ? Fate.SERVE
-                            : next(),
+                    request.getMode() == ReadMode.LOCAL ? Fate.SERVE : next(),
                     to,
                     () ->
                             ReadResponse.newBuilder()

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.mainstay.client.FakeNode.Fate;
 import dev.mainstay.client.internal.Threads;
 import dev.mainstay.client.proto.CommitRequest;
+import dev.mainstay.client.proto.ReadMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -251,8 +252,7 @@ class WritesTest {
         assertThat(database.put("k", "v").revision()).isEqualTo(2);
         assertThat(commits().stream().map(CommitRequest::getId).distinct()).hasSize(2);
         // A node that is cut off would name the same old revision again.
-        assertThat(cluster.node(FakeCluster.A).lastRead().getMode())
-                .isEqualTo(dev.mainstay.client.proto.ReadMode.STRICT);
+        assertThat(cluster.node(FakeCluster.A).lastRead().getMode()).isEqualTo(ReadMode.STRICT);
     }
 
     @Test

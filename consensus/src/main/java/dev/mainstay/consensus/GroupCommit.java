@@ -1,8 +1,8 @@
 package dev.mainstay.consensus;
 
-import dev.mainstay.consensus.Lost.Reason;
-import dev.mainstay.consensus.Lost.Refused;
-import dev.mainstay.consensus.Lost.Unknown;
+import dev.mainstay.consensus.ProposalFailure.Reason;
+import dev.mainstay.consensus.ProposalFailure.Refused;
+import dev.mainstay.consensus.ProposalFailure.Unknown;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class GroupCommit implements AutoCloseable {
 
         void applied();
 
-        void lost(Lost lost);
+        void lost(ProposalFailure lost);
     }
 
     /// Counts since the start, and what is waiting now.
@@ -102,7 +102,7 @@ public final class GroupCommit implements AutoCloseable {
             Footprint footprint,
             byte[] command,
             @Nullable Runnable placed,
-            Consumer<Lost> lost,
+            Consumer<ProposalFailure> lost,
             long since) {}
 
     private final Appender appender;
@@ -145,19 +145,20 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /// See [ReplicatedLog#propose].
-    public void propose(byte[] command, Footprint footprint, Consumer<Lost> lost) {
+    public void propose(byte[] command, Footprint footprint, Consumer<ProposalFailure> lost) {
         enqueue(new Waiting(ANY_TERM, footprint, command, null, lost, System.nanoTime()));
     }
 
     /// See [ReplicatedLog#proposeEarly].
     public void proposeEarly(
-            byte[] command, Footprint footprint, Runnable placed, Consumer<Lost> lost) {
+            byte[] command, Footprint footprint, Runnable placed, Consumer<ProposalFailure> lost) {
         enqueue(new Waiting(ANY_TERM, footprint, command, placed, lost, System.nanoTime()));
     }
 
     /// See [ReplicatedLog#proposeIn]. The term is compared here and before the entry is built; a
     /// change after that is for the command itself to notice when it is applied.
-    public void proposeIn(long term, byte[] command, Footprint footprint, Consumer<Lost> lost) {
+    public void proposeIn(
+            long term, byte[] command, Footprint footprint, Consumer<ProposalFailure> lost) {
         enqueue(new Waiting(term, footprint, command, null, lost, System.nanoTime()));
     }
 
@@ -324,7 +325,7 @@ public final class GroupCommit implements AutoCloseable {
     }
 
     /// A caller that throws must not end the thread that serves all of them.
-    private static void tell(Waiting waiting, Lost lost) {
+    private static void tell(Waiting waiting, ProposalFailure lost) {
         try {
             waiting.lost.accept(lost);
         } catch (RuntimeException e) {
@@ -428,7 +429,7 @@ public final class GroupCommit implements AutoCloseable {
         }
 
         @Override
-        public void lost(Lost lost) {
+        public void lost(ProposalFailure lost) {
             if (settle()) {
                 for (var waiting : batch) {
                     tell(waiting, lost);

@@ -29,4 +29,4 @@ public record LogSettings(
         long keptEntries,
         long checkpointBytes,
         long diskReserveBytes,
-        Encryption encryption) {}
+        PeerEncryption encryption) {}

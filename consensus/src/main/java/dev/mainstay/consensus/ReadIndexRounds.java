@@ -89,7 +89,7 @@ public final class ReadIndexRounds implements AutoCloseable {
     private final LocalMember local;
     private final Peers peers;
     private final long timeoutNanos;
-    private final Pulse watch;
+    private final IdleAwareTimer watch;
     private final LongAdder rounds = new LongAdder();
     private final LongAdder reads = new LongAdder();
 
@@ -116,7 +116,7 @@ public final class ReadIndexRounds implements AutoCloseable {
         this.peers = peers;
         this.timeoutNanos = timeout.toNanos();
         long period = Math.clamp(timeout.toMillis() / 4, 1, SOON_MILLIS);
-        this.watch = new Pulse(timer, period, this::lookAfterRound);
+        this.watch = new IdleAwareTimer(timer, period, this::lookAfterRound);
     }
 
     /// See [ReplicatedLog#readIndex].

@@ -11,7 +11,7 @@ public interface ReplicatedLog extends AutoCloseable {
     /// commit). That it was applied shows in the state machine's own apply; `lost` hears instead,
     /// at most once and on any thread, that it was refused or that nobody knows. The array belongs
     /// to the log from now on. Never blocks: a full queue refuses.
-    void propose(byte[] command, Footprint footprint, Consumer<Lost> lost);
+    void propose(byte[] command, Footprint footprint, Consumer<ProposalFailure> lost);
 
     /// As [#propose], for a command of which somebody hears before a majority has it: `placed` is
     /// told once it has its place in this leader's log, on any thread, and must not block. From
@@ -19,12 +19,12 @@ public interface ReplicatedLog extends AutoCloseable {
     /// its entry it comes before commands that were proposed otherwise. A log that cannot tell
     /// never does.
     default void proposeEarly(
-            byte[] command, Footprint footprint, Runnable placed, Consumer<Lost> lost) {
+            byte[] command, Footprint footprint, Runnable placed, Consumer<ProposalFailure> lost) {
         propose(command, footprint, lost);
     }
 
     /// As [#propose], but only into an entry of `term`: in any other term the command is refused.
-    void proposeIn(long term, byte[] command, Footprint footprint, Consumer<Lost> lost);
+    void proposeIn(long term, byte[] command, Footprint footprint, Consumer<ProposalFailure> lost);
 
     /// An index such that a state which contains it contains every command acknowledged, to anyone,
     /// before this call (Raft dissertation, section 6.4). Works on every member: a follower asks
@@ -46,7 +46,7 @@ public interface ReplicatedLog extends AutoCloseable {
     /// instead of with the next entry.
     default void commitAwaited() {}
 
-    Standing standing();
+    MemberStatus standing();
 
     /// The term in which this member leads and is ready, else 0: what [#standing] says of it, for
     /// those who ask with each statement. The same number means that nobody else led meanwhile.
@@ -74,8 +74,8 @@ public interface ReplicatedLog extends AutoCloseable {
     }
 
     /// The last time that a leader has offered this member its place.
-    default Offer offer() {
-        return Offer.NONE;
+    default LeadershipOffer offer() {
+        return LeadershipOffer.NONE;
     }
 
     /// How far `member`'s log matches this leader's, or [LogIndex#NONE] if this member does not
@@ -83,7 +83,7 @@ public interface ReplicatedLog extends AutoCloseable {
     LogIndex matchIndex(MemberId member);
 
     /// What sends this leader's log to `member`; null if this member does not lead.
-    default @Nullable Feeder feeder(MemberId member) {
+    default @Nullable ReplicationThread feeder(MemberId member) {
         return null;
     }
 

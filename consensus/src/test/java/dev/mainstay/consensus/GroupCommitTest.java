@@ -2,9 +2,9 @@ package dev.mainstay.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.consensus.Lost.Reason;
-import dev.mainstay.consensus.Lost.Refused;
-import dev.mainstay.consensus.Lost.Unknown;
+import dev.mainstay.consensus.ProposalFailure.Reason;
+import dev.mainstay.consensus.ProposalFailure.Refused;
+import dev.mainstay.consensus.ProposalFailure.Unknown;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ class GroupCommitTest {
 
     private final ScriptedAppender appender = new ScriptedAppender();
     private final GroupCommit commit = new GroupCommit("proposer", appender, () -> 5);
-    private final LinkedBlockingQueue<Lost> lost = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<ProposalFailure> lost = new LinkedBlockingQueue<>();
 
     private record Appended(List<ByteBuffer> commands, GroupCommit.Fate fate) {
 

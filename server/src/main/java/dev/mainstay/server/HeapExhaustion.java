@@ -1,6 +1,7 @@
 package dev.mainstay.server;
 
 import com.sun.management.GarbageCollectorMXBean;
+import dev.mainstay.server.transport.Halt;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;

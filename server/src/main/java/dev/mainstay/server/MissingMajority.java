@@ -1,6 +1,6 @@
 package dev.mainstay.server;
 
-import dev.mainstay.consensus.Complaints;
+import dev.mainstay.consensus.ThrottledWarnings;
 import dev.mainstay.server.gateway.Gateway;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ final class MissingMajority {
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final Gateway gateway;
-    private final Complaints complaints = new Complaints();
+    private final ThrottledWarnings complaints = new ThrottledWarnings();
     private long ledAt = System.nanoTime();
 
     MissingMajority(Gateway gateway) {

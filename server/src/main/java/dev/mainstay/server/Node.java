@@ -2,41 +2,53 @@ package dev.mainstay.server;
 
 import dev.mainstay.consensus.Ballast;
 import dev.mainstay.consensus.CannotStartException;
-import dev.mainstay.consensus.Encryption;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.ratis.RatisLog;
 import dev.mainstay.server.admin.AdminService;
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.admin.http.HttpPort;
 import dev.mainstay.server.backup.BackupService;
 import dev.mainstay.server.backup.EtcdSnapshot;
-import dev.mainstay.server.cli.Addresses;
-import dev.mainstay.server.cli.Version;
+import dev.mainstay.server.cli.MemberAddresses;
+import dev.mainstay.server.cli.VersionProvider;
+import dev.mainstay.server.cluster.Switchover;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.kv.EtcdServices;
-import dev.mainstay.server.kv.Snapshots;
+import dev.mainstay.server.kv.SnapshotSource;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
 import dev.mainstay.server.kv.watch.WatchService;
 import dev.mainstay.server.kv.watch.WatchSettings;
-import dev.mainstay.server.peer.CheckpointShelf;
 import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.server.peer.PeerService;
-import dev.mainstay.server.route.LeaderDesk;
-import dev.mainstay.server.route.LeaderLink;
-import dev.mainstay.server.security.Doorkeeper;
+import dev.mainstay.server.peer.ServedCheckpoints;
+import dev.mainstay.server.restore.StoreFiles;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.Tls;
-import dev.mainstay.server.session.Switchover;
+import dev.mainstay.server.sql.SqlAccounts;
+import dev.mainstay.server.sql.SqlServer;
+import dev.mainstay.server.sql.remote.LeaderLink;
+import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
+import dev.mainstay.server.transport.GrpcPort;
+import dev.mainstay.server.transport.GrpcTls;
+import dev.mainstay.server.transport.Halt;
+import dev.mainstay.server.transport.NodeThreads;
+import dev.mainstay.server.trust.AuthorityReplication;
+import dev.mainstay.server.trust.ConfiguredTls;
+import dev.mainstay.server.trust.ExposureCheck;
+import dev.mainstay.server.trust.RaftTls;
+import dev.mainstay.server.trust.SharedRevocations;
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -73,17 +85,17 @@ public final class Node implements AutoCloseable {
     private final GroupGateway gateway;
     private final GroupStateMachine machine;
     private final PeerLinks links;
-    private final CheckpointShelf shelf;
+    private final ServedCheckpoints shelf;
     private final RatisLog log;
     private final WatchService watches;
     private final GrpcPort grpc;
     private final HttpPort http;
-    private final SqlFront.Ties ties;
-    private final SqlFront sql;
+    private final SqlServer.Ties ties;
+    private final SqlServer sql;
     private final @Nullable Tls tls;
     private final @Nullable RaftTls raftTls;
-    private final Doorkeeper doorkeeper;
-    private final CertificateUpkeep certificates;
+    private final Authenticators doorkeeper;
+    private final AuthorityReplication certificates;
     private final SqlAccounts accounts = new SqlAccounts();
     private final AtomicBoolean isLookingAtUsers = new AtomicBoolean();
     private final AtomicBoolean isLookingAfterSql = new AtomicBoolean();
@@ -95,7 +107,7 @@ public final class Node implements AutoCloseable {
         warnOfSignals(config);
         tls = ConfiguredTls.open(config);
         doorkeeper = ConfiguredTls.doorkeeper(config, tls);
-        certificates = new CertificateUpkeep(config, tls);
+        certificates = new AuthorityReplication(config, tls);
         grpc =
                 new GrpcPort(
                         threads,
@@ -104,7 +116,7 @@ public final class Node implements AutoCloseable {
                         GrpcTls.of(tls, config.security()));
         gateway = new GroupGateway(gatewaySettings(), threads.forGateway(), Halt::now);
         var directory = openDirectory();
-        var holds = new LogHolds(CheckpointShelf.KEPT);
+        var holds = new LogHolds(ServedCheckpoints.KEPT);
         machine =
                 new GroupStateMachine(
                         directory,
@@ -121,7 +133,7 @@ public final class Node implements AutoCloseable {
                         // As for deletes: this may be what gives the disk its space back.
                         config.raft().diskReserveBytes() / 2);
         shelf =
-                new CheckpointShelf(
+                new ServedCheckpoints(
                         config.directory().resolve("outgoing"),
                         machine::store,
                         config.raft().checkpointRateBytes(),
@@ -129,7 +141,7 @@ public final class Node implements AutoCloseable {
                         holds);
         LOG.info("consistent recovery state reached at {}", machine.store().position());
         checkFormat();
-        var doors = OpenDoors.check(config, identity, machine.store());
+        var doors = ExposureCheck.check(config, identity, machine.store());
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
         log = RatisLog.start(logSettings(), identity, machine, gateway.listener(), links);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
@@ -141,7 +153,7 @@ public final class Node implements AutoCloseable {
                         PortUnification::hangUp);
         ties = tie();
         http = HttpPort.open(config, gateway, metrics, openGrpc());
-        sql = SqlFront.open(config, identity, gateway, ties, doorkeeper, accounts);
+        sql = SqlServer.open(config, identity, gateway, ties, doorkeeper, accounts);
         beginUpkeep(doors);
         registerGauges();
     }
@@ -153,7 +165,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void beginUpkeep(OpenDoors doors) {
+    private void beginUpkeep(ExposureCheck doors) {
         threads.upkeep(() -> sql.rehearse(threads::isEnding));
         every(300, links::reconnect);
         every(10_000, this::tidyShelf);
@@ -164,10 +176,10 @@ public final class Node implements AutoCloseable {
         every(ROLE_MILLIS, sql::announce);
     }
 
-    private SqlFront.Ties tie() {
-        return new SqlFront.Ties(
+    private SqlServer.Ties tie() {
+        return new SqlServer.Ties(
                 new LeaderLink(identity.group(), links::channel, threads.eventLoop()),
-                new LeaderDesk(identity.group(), threads.eventLoop()),
+                new RemoteSessionService(identity.group(), threads.eventLoop()),
                 log::commitAwaited,
                 log::leaderSilentMillis,
                 log::offer,
@@ -237,7 +249,7 @@ public final class Node implements AutoCloseable {
         var kept = config.retention();
         return new GroupGateway.Settings(
                 identity.group(),
-                Version.text(),
+                VersionProvider.text(),
                 config.raft().freshnessInterval(),
                 config.limits().requestTimeout(),
                 new GroupGateway.Kept(
@@ -257,7 +269,7 @@ public final class Node implements AutoCloseable {
                 raft.keptEntries(),
                 raft.checkpointBytes(),
                 raft.diskReserveBytes(),
-                raftTls == null ? Encryption.NONE : raftTls);
+                raftTls == null ? PeerEncryption.NONE : raftTls);
     }
 
     private @Nullable Tls httpTls() {
@@ -330,12 +342,12 @@ public final class Node implements AutoCloseable {
         return grpc.methods();
     }
 
-    private static Snapshots.Made made(EtcdSnapshot.Made snapshot) {
-        return new Snapshots.Made(snapshot.file(), snapshot.revision());
+    private static SnapshotSource.Made made(EtcdSnapshot.Made snapshot) {
+        return new SnapshotSource.Made(snapshot.file(), snapshot.revision());
     }
 
     private void registerGauges() {
-        metrics.about(identity.member().name(), Version.text());
+        metrics.about(identity.member().name(), VersionProvider.text());
         metrics.add("log", log::gauges);
         metrics.add("store", () -> machine.store().gauges());
         metrics.add("gateway", gateway::gauges);
@@ -361,7 +373,7 @@ public final class Node implements AutoCloseable {
         every(5_000, () -> threads.upkeep(() -> look(majority)));
     }
 
-    private void lookAfterDoors(OpenDoors doors) {
+    private void lookAfterDoors(ExposureCheck doors) {
         every(2_000, () -> threads.upkeep(() -> doors.look(gateway)));
         if (tls != null) {
             every(10_000, () -> threads.upkeep(this::lookAtGuests));
@@ -394,7 +406,7 @@ public final class Node implements AutoCloseable {
     private void publish() {
         threads.upkeep(() -> {
             try {
-                gateway.members().publish(Addresses.member(identity.member(), config));
+                gateway.members().publish(MemberAddresses.member(identity.member(), config));
             } catch (LogOperationException e) {
                 LOG.debug("the others were not told this member's addresses", e);
             } catch (InterruptedException e) {

@@ -3,7 +3,7 @@ package dev.mainstay.server;
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.server.cli.Addresses;
+import dev.mainstay.server.cli.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
@@ -61,7 +61,8 @@ record InProcessNode(Path file, NodeConfig config) {
 
     /// Starts a new cluster of these nodes, and returns when it takes writes.
     static List<Node> found(InProcessNode... nodes) throws Exception {
-        var members = List.of(nodes).stream().map(n -> Addresses.member(n.id(), n.config)).toList();
+        var members =
+                List.of(nodes).stream().map(n -> MemberAddresses.member(n.id(), n.config)).toList();
         var started = new ArrayList<Node>();
         for (var node : nodes) {
             new Bootstrap(node.id(), 1, members).write(node.config.directory());

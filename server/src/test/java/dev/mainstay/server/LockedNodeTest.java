@@ -23,17 +23,19 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.backup.StateImage;
-import dev.mainstay.server.cli.Addresses;
 import dev.mainstay.server.cli.Await;
+import dev.mainstay.server.cli.MemberAddresses;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.group.StoreDirectory;
 import dev.mainstay.server.peer.PeerGrpc;
 import dev.mainstay.server.peer.TermRequest;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.restore.MajorityRecovery;
+import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.OwnAuthority;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.trust.ExposureCheck;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -152,7 +154,7 @@ class LockedNodeTest {
 
     private static Bootstrap alone(long number) {
         var self = new MemberId("n0", number);
-        return new Bootstrap(self, number, List.of(Addresses.member(self, config)));
+        return new Bootstrap(self, number, List.of(MemberAddresses.member(self, config)));
     }
 
     private static String address() {
@@ -200,12 +202,13 @@ class LockedNodeTest {
                                 .keyManager(token.keys())
                                 .trustManager(token.trust())
                                 .build());
-        var key = Authority.newKeys().getPublic();
+        var key = CertificateAuthority.newKeys().getPublic();
 
         assertThat(JoinService.ask(channel, "n2", "db2", key)).containsKey("node.crt");
         assertThat(JoinService.ask(channel, "n2", "db2", key)).containsKey("node.crt");
         assertThatThrownBy(() ->
-                        JoinService.ask(channel, "n3", "db3", Authority.newKeys().getPublic()))
+                        JoinService.ask(
+                                channel, "n3", "db3", CertificateAuthority.newKeys().getPublic()))
                 .hasMessageContaining("this token was used already");
 
         assertThat(config.directory().resolve("tls/issued"))
@@ -294,7 +297,7 @@ class LockedNodeTest {
     @Test
     void aRecoveredNode_keepsDataAndCertificates_andOpensToNobodyWithoutThem() throws Exception {
         node.close();
-        assertThat(Recovery.run(config.directory(), alone(2), _ -> true)).isTrue();
+        assertThat(MajorityRecovery.run(config.directory(), alone(2), _ -> true)).isTrue();
         try {
             assertThat(ours.authority().hasKeys()).isTrue();
             checkDoors(Map.of("security.insecure", true));
@@ -321,7 +324,7 @@ class LockedNodeTest {
         var open = new HashMap<>(more);
         open.putAll(Map.of("listen.host", "0.0.0.0", "advertise.host", "db1.example"));
         try (var store = StateImage.open(StoreDirectory.open(config.directory()).current())) {
-            var _ = OpenDoors.check(plain(open), Identity.claim(config.directory()), store);
+            var _ = ExposureCheck.check(plain(open), Identity.claim(config.directory()), store);
         }
     }
 }

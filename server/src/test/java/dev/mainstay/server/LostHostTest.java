@@ -6,7 +6,7 @@ import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.cli.Await;
 import dev.mainstay.server.cli.Cli;
 import dev.mainstay.server.cli.FakeNode;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.JoinToken;
 import dev.mainstay.server.security.OwnAuthority;
 import io.grpc.Grpc;
@@ -45,7 +45,7 @@ class LostHostTest {
         var nodes = new ArrayList<>(InProcessNode.found(first, second, third));
         try {
             second.sql("ALTER ROLE postgres PASSWORD 'super'");
-            var keys = Authority.open(second.config().directory()).keys();
+            var keys = CertificateAuthority.open(second.config().directory()).keys();
             Await.until(keys::areHere);
             assertThat(mode(keys.folder().resolve("ca.key"))).isEqualTo("rw-------");
 
@@ -80,7 +80,12 @@ class LostHostTest {
                         .trustManager(token.trust());
         var channel = Grpc.newChannelBuilder(at.address(), credentials.build()).build();
         try {
-            assertThat(JoinService.ask(channel, "n0", "127.0.0.1", Authority.newKeys().getPublic()))
+            assertThat(
+                            JoinService.ask(
+                                    channel,
+                                    "n0",
+                                    "127.0.0.1",
+                                    CertificateAuthority.newKeys().getPublic()))
                     .containsKey("node.crt");
         } finally {
             channel.shutdownNow();
@@ -92,7 +97,7 @@ class LostHostTest {
             throws IOException {
         var ours = new OwnAuthority(folder.resolve("n0"));
         var _ = ours.member("n1");
-        var member = Authority.open(folder.resolve("n0/n1")).keys();
+        var member = CertificateAuthority.open(folder.resolve("n0/n1")).keys();
         var first = ours.authority().keys();
         var old = first.certificates();
 
@@ -100,10 +105,14 @@ class LostHostTest {
         member.write(first.read());
         assertThat(member.wants(old)).isFalse();
 
-        var _ = Authority.found(folder.resolve("n0"));
+        var _ = CertificateAuthority.found(folder.resolve("n0"));
         assertThat(member.wants(first.certificates())).isTrue();
         assertThat(first.wants(old)).isFalse();
-        assertThat(member.wants(Authority.found(folder.resolve("other")).keys().certificates()))
+        assertThat(
+                        member.wants(
+                                CertificateAuthority.found(folder.resolve("other"))
+                                        .keys()
+                                        .certificates()))
                 .isFalse();
     }
 }

@@ -3,7 +3,7 @@ package dev.mainstay.sql;
 import dev.mainstay.sql.ast.SessionStmt.VacuumRelation;
 import dev.mainstay.sql.ast.SessionStmt.VacuumStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
@@ -13,17 +13,17 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.function.session.TableActivity;
-import dev.mainstay.sql.function.session.TableActivity.Event;
-import dev.mainstay.sql.function.session.TableActivity.Kind;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.plan.TableSample;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.service.TableActivity.Event;
+import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction.Wait;
-import dev.mainstay.sql.type.Identifiers;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -41,14 +41,14 @@ final class AnalyzeTables {
 
     private final Database database;
     private final Work work;
-    private final Upkeep upkeep;
+    private final ReindexAndCluster upkeep;
     private final Function<Plan.Statement, Rows> runner;
 
     AnalyzeTables(Database database, Work work, Function<Plan.Statement, Rows> runner) {
         this.database = database;
         this.work = work;
         this.runner = runner;
-        this.upkeep = new Upkeep(work.env(), work.transaction());
+        this.upkeep = new ReindexAndCluster(work.env(), work.transaction());
     }
 
     private static boolean isOn(VacuumStmt statement, String name) {
@@ -65,8 +65,8 @@ final class AnalyzeTables {
                         upkeep.lock(
                                 tables,
                                 isOn(statement, "full")
-                                        ? TableLock.ACCESS_EXCLUSIVE
-                                        : TableLock.SHARE_UPDATE_EXCLUSIVE,
+                                        ? TableLockMode.ACCESS_EXCLUSIVE
+                                        : TableLockMode.SHARE_UPDATE_EXCLUSIVE,
                                 isOn(statement, "skip_locked") ? Wait.NEVER : Wait.BLOCK));
         for (var table : tables) {
             if (!locked.contains(table) && !statement.rels().isEmpty()) {
@@ -112,7 +112,7 @@ final class AnalyzeTables {
             }
         }
         lock(tables, statement);
-        var activity = work.env().service(TableActivity.class);
+        var activity = work.env().engine().activity();
         if (statement.isVacuumcmd()) {
             tables.forEach(table -> activity.note(table.oid(), Event.VACUUM));
         }
@@ -144,32 +144,34 @@ final class AnalyzeTables {
 
     private static boolean isStored(Relation relation) {
         return relation.oid() >= CatalogKeys.FIRST_OID
-                && (relation.kind() == 'r' || relation.kind() == 'm');
+                && (relation.kind() == RelationKind.TABLE
+                        || relation.kind() == RelationKind.MATERIALIZED_VIEW);
     }
 
     private boolean isOwn(Relation relation, String what) {
-        if (upkeep.owns(relation.owner()) || upkeep.owns(BuiltIn.SUPERUSER)) {
+        if (upkeep.owns(relation.owner()) || upkeep.owns(BuiltInObjects.SUPERUSER)) {
             return true;
         }
-        var who = relation.namespace() == BuiltIn.PG_CATALOG ? "superuser" : "table";
+        var who = relation.namespace() == BuiltInObjects.PG_CATALOG ? "superuser" : "table";
         skip(relation.name(), "only " + who + " or database owner can " + what + " it");
         return false;
     }
 
     private void warn(Relation relation, String what) {
-        if (relation.kind() != 'r') {
+        if (relation.kind() != RelationKind.TABLE) {
             skip(relation.name(), "cannot " + what + " non-tables or special system tables");
         }
     }
 
     private boolean isIndex(RangeVar name) {
-        var text = name.schemaname() == null ? "" : Identifiers.quote(name.schemaname()) + ".";
+        var text =
+                name.schemaname() == null ? "" : IdentifierQuoting.quote(name.schemaname()) + ".";
         try {
             long oid =
                     work.env()
                             .formats()
                             .names()
-                            .oid(Oids.REGCLASS, text + Identifiers.quote(name.relname()));
+                            .oid(Oids.REGCLASS, text + IdentifierQuoting.quote(name.relname()));
             return work.env().catalog().tableOfIndex((int) oid) != null;
         } catch (SqlException _) {
             // The search for a table says what is wrong with the name.

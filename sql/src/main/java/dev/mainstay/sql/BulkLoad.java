@@ -1,16 +1,17 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.analyze.Analyzer;
-import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.TableAccess;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.plan.RowRuleReader;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -50,7 +51,7 @@ final class BulkLoad implements Rows {
             TableAccess tables,
             Execution execution) {
         var input = new Plan.ValuesScan(table.name(), List.of(), table.columns().size(), COST);
-        var rules = RowRuleReader.read(table, new Planning(work.env(), tables));
+        var rules = RowRuleReader.read(table, new SessionPlanContext(work.env(), tables));
         var insert =
                 new Plan.Modify(
                         Query.Command.INSERT,
@@ -102,7 +103,7 @@ final class BulkLoad implements Rows {
             var expression =
                     place < 0 ? analyzer.defaultOf(table, column) : given(place, column, execution);
             if (expression != null) {
-                values[column.number() - 1] = Expressions.compile(expression, execution);
+                values[column.number() - 1] = Evaluators.compile(expression, execution);
             }
         }
         return values;
@@ -111,7 +112,7 @@ final class BulkLoad implements Rows {
     /// A given value; domains look at it first.
     private static Expr given(int place, Relation.Column column, Execution execution) {
         var type = execution.type(column.type());
-        if (type.kind() != 'd') {
+        if (type.kind() != TypeKind.DOMAIN) {
             return new Expr.Slot(0, place, column.type(), column.typmod());
         }
         var base = new Expr.Slot(0, place, type.base(), type.baseTypmod());
@@ -125,13 +126,13 @@ final class BulkLoad implements Rows {
 
     private static Evaluator condition(
             Relation table, @Nullable Expression where, Work work, Execution execution) {
-        return Expressions.condition(
+        return Evaluators.condition(
                 where == null ? null : ofRow(analyze(table, where, work)), execution);
     }
 
     static Expr analyze(Relation table, Expression where, Work work) {
         return analyzer(work)
-                .analyzeExpression(where, table, ExpressionPlace.COPY_WHERE, Oids.BOOL, -1);
+                .analyzeExpression(where, table, DdlExpressionKind.COPY_WHERE, Oids.BOOL, -1);
     }
 
     private static Expr ofRow(Expr expression) {

@@ -2,23 +2,23 @@ package dev.mainstay.sql;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
-import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.catalog.system.Dependencies.Node;
+import dev.mainstay.sql.deparse.DeparseStyle;
 import dev.mainstay.sql.deparse.Deparser;
-import dev.mainstay.sql.deparse.Descriptions;
-import dev.mainstay.sql.deparse.Layout;
+import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.function.catalog.ObjectWords;
-import dev.mainstay.sql.function.catalog.StoredTexts;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.service.ObjectDescriber;
+import dev.mainstay.sql.service.StoredSqlDisplay;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Shows users the SQL of descriptors, with names as their search path needs them. Belongs to one
 /// session.
-final class DescriptorTexts implements StoredTexts, ObjectWords {
+final class DescriptorTexts implements StoredSqlDisplay, ObjectDescriber {
 
     private static final String RETURN = "RETURN ";
     private static final String SELECT = "SELECT ";
@@ -51,7 +51,7 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
     }
 
     private Expr read(String sql, @Nullable Relation relation) {
-        return analyzer().reread(sql, relation, ExpressionPlace.CHECK, 0, -1);
+        return analyzer().reread(sql, relation, DdlExpressionKind.CHECK, 0, -1);
     }
 
     private Deparser deparser(boolean isPretty) {
@@ -125,7 +125,7 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
         if (source.startsWith(RETURN)) {
             var query = analyze(SELECT + source.substring(RETURN.length()), routine).getFirst();
             return RETURN
-                    + Deparser.forUsers(env.catalog(), env.formats(), Layout.FLAT)
+                    + Deparser.forUsers(env.catalog(), env.formats(), DeparseStyle.FLAT)
                             .ofFunction(routine)
                             .expression(query.targets.getFirst().expression(), null);
         }
@@ -149,7 +149,7 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
     @Override
     public String triggerCondition(String sql, Relation table, boolean isPretty) {
         var condition = analyzer().readTriggerCondition(sql, table);
-        var layout = isPretty ? Layout.PRETTY : Layout.PLAIN;
+        var layout = isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN;
         return Deparser.forUsers(env.catalog(), env.formats(), layout)
                 .triggerCondition(condition, table);
     }
@@ -167,7 +167,7 @@ final class DescriptorTexts implements StoredTexts, ObjectWords {
     }
 
     @Override
-    public String describe(Node object) {
-        return new Descriptions(env.catalog()).of(object);
+    public String describe(ObjectAddress object) {
+        return new ObjectDescriptions(env.catalog()).of(object);
     }
 }

@@ -1,15 +1,15 @@
 package dev.mainstay.sql;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.ddl.CatalogRepair;
-import dev.mainstay.sql.deparse.Identifiers;
+import dev.mainstay.sql.deparse.SqlQuoting;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.Client;
 import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.Database;
 import java.util.List;
@@ -37,12 +37,12 @@ public final class IndexUpgrade {
 
     private final Database database;
     private final Sessions sessions;
-    private final Client client;
+    private final SessionClient client;
 
     /// The epoch of the last catalog without outdated indexes.
     private long cleanEpoch = -1;
 
-    public IndexUpgrade(Database database, Sessions sessions, Client client) {
+    public IndexUpgrade(Database database, Sessions sessions, SessionClient client) {
         this.database = database;
         this.sessions = sessions;
         this.client = client;
@@ -72,7 +72,7 @@ public final class IndexUpgrade {
             var table = Objects.requireNonNull(catalog.tableOfIndex(index.oid()));
             var schema = catalog.namespace(table.namespace());
             if (schema != null) {
-                var name = Identifiers.quote(schema.name(), index.name());
+                var name = SqlQuoting.quote(schema.name(), index.name());
                 report.accept("index " + name + upgrade(index, name, catalog));
             }
         }
@@ -95,8 +95,8 @@ public final class IndexUpgrade {
     }
 
     private void execute(String statement, CatalogView catalog) {
-        var superuser = Objects.requireNonNull(catalog.role(BuiltIn.SUPERUSER));
-        var login = new Login(superuser.name(), true, BuiltIn.DATABASE_NAME);
+        var superuser = Objects.requireNonNull(catalog.role(BuiltInObjects.SUPERUSER));
+        var login = new Login(superuser.name(), true, BuiltInObjects.DATABASE_NAME);
         try (var session = sessions.open(login, client)) {
             session.begin(catalog, superuser, SETTINGS);
             try {

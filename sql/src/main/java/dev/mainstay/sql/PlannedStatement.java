@@ -1,12 +1,12 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.plan.Plan;
-import dev.mainstay.sql.query.Access;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.session.Column;
+import dev.mainstay.sql.query.TableUse;
 import dev.mainstay.sql.session.Engine.Prepared;
-import dev.mainstay.sql.txn.Proof;
+import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.txn.ReadProof;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -22,11 +22,11 @@ record PlannedStatement(
         Plan.Statement plan,
         @Nullable SqlException failure,
         List<Integer> parameterTypes,
-        List<Column> columns,
-        List<Access> accesses,
-        TableLocks locks,
+        List<ResultColumn> columns,
+        List<TableUse> accesses,
+        StatementLocks locks,
         List<Integer> schemas,
-        Proof proof,
+        ReadProof proof,
         long made)
         implements Prepared {
 
@@ -37,7 +37,7 @@ record PlannedStatement(
             Query.Command command,
             SqlException failure,
             List<Integer> parameterTypes,
-            List<Column> columns,
+            List<ResultColumn> columns,
             long epoch) {
         var plan =
                 new Plan.Statement(
@@ -48,9 +48,9 @@ record PlannedStatement(
                 parameterTypes,
                 columns,
                 List.of(),
-                TableLocks.NONE,
+                StatementLocks.NONE,
                 List.of(),
-                Proof.FIRST,
+                ReadProof.FIRST,
                 0);
     }
 
@@ -121,6 +121,7 @@ record PlannedStatement(
     @Override
     public boolean isQueryOf(int relation) {
         return accesses.stream().anyMatch(access -> access.relation() == relation)
-                && accesses.stream().noneMatch(access -> access.purpose() == Access.Purpose.WRITE);
+                && accesses.stream()
+                        .noneMatch(access -> access.purpose() == TableUse.Purpose.WRITE);
     }
 }

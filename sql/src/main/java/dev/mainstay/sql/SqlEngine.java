@@ -1,12 +1,13 @@
 package dev.mainstay.sql;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
-import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.analyze.TypeResolver;
-import dev.mainstay.sql.analyze.Variables;
+import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.Expression;
-import dev.mainstay.sql.ast.Locations;
+import dev.mainstay.sql.ast.ExpressionLocations;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
@@ -16,8 +17,7 @@ import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.system.SystemCatalog;
-import dev.mainstay.sql.change.Slots;
+import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.change.TableChanges;
 import dev.mainstay.sql.ddl.CatalogRepair;
 import dev.mainstay.sql.ddl.DdlContext;
@@ -27,28 +27,30 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.Memory;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.node.Executor;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.memory.HeapUser;
-import dev.mainstay.sql.parse.Outline;
+import dev.mainstay.sql.parse.NormalizedStatement;
 import dev.mainstay.sql.parse.Parser;
-import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.plan.Planner;
 import dev.mainstay.sql.plan.explain.Explain;
 import dev.mainstay.sql.plan.explain.ExplainOptions;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.sequence.Counting;
+import dev.mainstay.sql.sequence.SequenceAllocator;
 import dev.mainstay.sql.sequence.SessionSequences;
-import dev.mainstay.sql.session.Column;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.service.EngineServices;
 import dev.mainstay.sql.session.Engine;
-import dev.mainstay.sql.session.Source;
+import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.session.StatementSource;
+import dev.mainstay.sql.system.SystemCatalog;
 import dev.mainstay.sql.table.StoredChanges;
 import dev.mainstay.sql.table.StoredRewrite;
 import dev.mainstay.sql.table.StoredSizes;
@@ -76,22 +78,22 @@ public final class SqlEngine implements Engine {
     private static final int KEPT_LENGTH_MAX = 10_000;
 
     private final Database database;
-    private final List<Object> nodeServices;
+    private final Cluster cluster;
     private final StoredTables tables;
-    private final Counting sequences;
+    private final SequenceAllocator sequences;
     private final TableChanges changes;
-    private final Slots slots;
-    private final BoundedCache<String, List<Source>> texts = new BoundedCache<>(TEXT_BYTES_KEPT);
-    private final Plans plans = new Plans();
+    private final SlotStore slots;
+    private final BoundedCache<String, List<StatementSource>> texts =
+            new BoundedCache<>(TEXT_BYTES_KEPT);
+    private final PlanCache plans = new PlanCache();
 
-    /// @param nodeServices what else functions find by [Env#service]
-    public SqlEngine(Database database, Object... nodeServices) {
+    public SqlEngine(Database database, Cluster cluster) {
         this.database = database;
-        this.nodeServices = List.of(nodeServices);
+        this.cluster = cluster;
         this.tables = new StoredTables(database);
-        this.sequences = new Counting(database);
+        this.sequences = new SequenceAllocator(database);
         this.changes = new TableChanges(database);
-        this.slots = new Slots(database);
+        this.slots = new SlotStore(database);
     }
 
     /// See [CatalogRepair].
@@ -99,42 +101,44 @@ public final class SqlEngine implements Engine {
         return CatalogRepair.run(database, catalog);
     }
 
-    /// Counts a sequence for another node that asks; see [Counting#answer].
+    /// Counts a sequence for another node that asks; see [SequenceAllocator#answer].
     public byte[] count(byte[] question) {
         return sequences.answer(question);
     }
 
     @Override
-    public List<Object> services(Env env) {
-        var services = new ArrayList<>(nodeServices);
-        services.addAll(
-                List.of(
-                        new StoredSql(env),
-                        new DescriptorTexts(env),
-                        new SystemCatalog(),
-                        tables.activity(),
-                        new StoredSizes(database, env),
-                        changes.of(env),
-                        slots,
-                        new StoredChanges(env),
-                        new SessionSequences(sequences, env)));
-        return services;
+    public EngineServices services(Env env) {
+        var analyzer = new DescriptorAnalyzer(env);
+        var display = new DescriptorTexts(env);
+        return new EngineServices(
+                cluster,
+                analyzer,
+                analyzer,
+                display,
+                display,
+                new SystemCatalog(env),
+                tables.activity(),
+                new StoredSizes(database, env),
+                changes.of(env),
+                slots,
+                new StoredChanges(env),
+                new SessionSequences(sequences, env));
     }
 
     @Override
-    public Kind kindOf(Source source) {
-        var outline = Outline.of(source.text(), source.raw().from(), source.raw().to());
+    public Kind kindOf(StatementSource source) {
+        var outline = NormalizedStatement.of(source.text(), source.raw().from(), source.raw().to());
         return new Kind(outline.id(), outline.text());
     }
 
     @Override
-    public List<Source> parse(String text, Consumer<Notice> listener) {
+    public List<StatementSource> parse(String text, Consumer<Notice> listener) {
         var known = texts.get(text);
         if (known == null) {
             known = new ArrayList<>();
             var notices = new ArrayList<Notice>(0);
             for (var raw : Parser.parse(text, notices::add)) {
-                known.add(new Source(text, raw));
+                known.add(new StatementSource(text, raw));
             }
             notices.forEach(listener);
             if (text.length() <= KEPT_LENGTH_MAX && notices.isEmpty()) {
@@ -146,8 +150,11 @@ public final class SqlEngine implements Engine {
 
     @Override
     public Prepared prepare(
-            Source source, List<Integer> types, @Nullable Variables variables, Work work) {
-        var key = variables == null ? Plans.key(source, types, work) : null;
+            StatementSource source,
+            List<Integer> types,
+            @Nullable VariableResolver variables,
+            Work work) {
+        var key = variables == null ? PlanCache.key(source, types, work) : null;
         var known = key == null ? null : plans.find(key, work.env().catalog().epoch());
         if (known == null) {
             long before = HeapUser.allocatedByThread();
@@ -160,7 +167,10 @@ public final class SqlEngine implements Engine {
     }
 
     private PlannedStatement plan(
-            Source source, List<Integer> types, @Nullable Variables variables, Work work) {
+            StatementSource source,
+            List<Integer> types,
+            @Nullable VariableResolver variables,
+            Work work) {
         if (!(source.statement() instanceof PreparableStmt statement)) {
             throw new IllegalArgumentException("not to be planned");
         }
@@ -181,22 +191,22 @@ public final class SqlEngine implements Engine {
             query = analyzer.analyze(statement);
         } catch (SqlException e) {
             // DDL that is under way may be about to add what is missing.
-            var _ = TableLocks.forReading(named, catalog).take(work.transaction(), true);
+            var _ = StatementLocks.forReading(named, catalog).take(work.transaction(), true);
             throw e;
         }
         var columns = columns(Planner.columns(query), catalog);
         var accesses = AccessControl.accesses(query, catalog);
         try {
-            var plan = Planner.plan(query, new Planning(work.env(), tables));
+            var plan = Planner.plan(query, new SessionPlanContext(work.env(), tables));
             return new PlannedStatement(
                     plan,
                     null,
                     analyzer.parameterTypes(),
                     columns,
                     accesses,
-                    TableLocks.of(accesses, catalog),
+                    StatementLocks.of(accesses, catalog),
                     List.copyOf(schemas),
-                    Proofs.needed(statement, query, plan, catalog),
+                    StrictReadExemptions.needed(statement, query, plan, catalog),
                     System.nanoTime());
         } catch (SqlException e) {
             // An interrupt says nothing about the statement, so it must not be cached as its plan.
@@ -211,16 +221,19 @@ public final class SqlEngine implements Engine {
         }
     }
 
-    private static List<Column> columns(List<Plan.OutputColumn> columns, CatalogView catalog) {
-        var told = new ArrayList<Column>(columns.size());
+    private static List<ResultColumn> columns(
+            List<Plan.OutputColumn> columns, CatalogView catalog) {
+        var told = new ArrayList<ResultColumn>(columns.size());
         for (var column : columns) {
             var type = type(column.type(), catalog);
             int typmod = column.typmod();
-            while (type.kind() == 'd') {
+            while (type.kind() == TypeKind.DOMAIN) {
                 typmod = type.baseTypmod();
                 type = type(type.base(), catalog);
             }
-            told.add(new Column(column.name(), type, typmod, column.table(), column.attribute()));
+            told.add(
+                    new ResultColumn(
+                            column.name(), type, typmod, column.table(), column.attribute()));
         }
         return List.copyOf(told);
     }
@@ -262,7 +275,7 @@ public final class SqlEngine implements Engine {
     /// The statement, if the session's user may run it.
     private static PlannedStatement allowed(Prepared prepared, Work work) {
         var planned = (PlannedStatement) prepared;
-        var user = work.env().service(Backend.class).currentRole();
+        var user = work.env().session().backend().currentRole();
         for (int schema : planned.schemas()) {
             AccessControl.checkSchema(work.env(), work.env().catalog(), schema);
         }
@@ -273,7 +286,7 @@ public final class SqlEngine implements Engine {
     @Override
     public Execution execution(@Nullable Object[] arguments, Work work) {
         var memory =
-                new Memory(
+                new StatementMemory(
                         work.settings().limits().workMemoryBytes(),
                         Runtime.getRuntime().maxMemory() / 8);
         return new Execution(work.env(), work.transaction(), tables, arguments, memory);
@@ -286,14 +299,14 @@ public final class SqlEngine implements Engine {
 
     @Override
     public @Nullable Object[] evaluate(
-            Source source, List<Expression> expressions, List<Integer> types, Work work) {
+            StatementSource source, List<Expression> expressions, List<Integer> types, Work work) {
         var analyzer = analyzer(work.env());
         @Nullable Object[] values = new @Nullable Object[types.size()];
         try (var execution = execution(values, work)) {
             for (int i = 0; i < values.length; i++) {
                 var expression = argument(analyzer, expressions.get(i), i, types.get(i), work);
                 values[i] =
-                        Expressions.compile(expression, execution)
+                        Evaluators.compile(expression, execution)
                                 .value(Evaluator.NO_ROW, Evaluator.NO_ROW);
             }
         }
@@ -311,13 +324,13 @@ public final class SqlEngine implements Engine {
     private static Expr argument(
             Analyzer analyzer, Expression written, int place, int type, Work work) {
         try {
-            return analyzer.analyzeExpression(written, null, ExpressionPlace.EXECUTE, type, -1);
+            return analyzer.analyzeExpression(written, null, DdlExpressionKind.EXECUTE, type, -1);
         } catch (SqlException e) {
             if (e.state() != SqlState.CANNOT_COERCE) {
                 throw e;
             }
             var catalog = work.env().catalog();
-            var given = analyzer.analyzeExpression(written, null, ExpressionPlace.EXECUTE, 0, -1);
+            var given = analyzer.analyzeExpression(written, null, DdlExpressionKind.EXECUTE, 0, -1);
             throw new SqlException(
                             SqlState.DATATYPE_MISMATCH,
                             "parameter $%d of type %s cannot be coerced to the expected type %s"
@@ -326,7 +339,7 @@ public final class SqlEngine implements Engine {
                                             TypeNames.format(type(given.type(), catalog)),
                                             TypeNames.format(type(type, catalog))))
                     .withHint("You will need to rewrite or cast the expression.")
-                    .at(Locations.start(written) + 1);
+                    .at(ExpressionLocations.start(written) + 1);
         }
     }
 
@@ -368,7 +381,7 @@ public final class SqlEngine implements Engine {
     }
 
     @Override
-    public long define(Source source, Work work) {
+    public long define(StatementSource source, Work work) {
         if (source.statement() instanceof SessionStmt upkeep) {
             keepUp(upkeep, work);
             return -1;
@@ -394,11 +407,12 @@ public final class SqlEngine implements Engine {
     /// The query of a DDL statement, which begins again if it has waited for a table.
     private Rows run(Query query, Execution execution, Work work) {
         var catalog = work.env().catalog();
-        var locks = TableLocks.of(AccessControl.accesses(query, catalog), catalog);
+        var locks = StatementLocks.of(AccessControl.accesses(query, catalog), catalog);
         if (!locks.take(work.transaction(), true) || work.transaction().tables().renewView()) {
             throw new CatalogChangedException();
         }
-        return Executor.open(Planner.plan(query, new Planning(work.env(), tables)), execution);
+        return Executor.open(
+                Planner.plan(query, new SessionPlanContext(work.env(), tables)), execution);
     }
 
     /// Beside statistics there is nothing to do: the store looks after itself.
@@ -408,11 +422,12 @@ public final class SqlEngine implements Engine {
                     new AnalyzeTables(database, work, plan -> rows(plan, work))
                             .run(vacuum, table -> relation(table.relation(), work));
             case SessionStmt.ClusterStmt cluster when cluster.relation() != null ->
-                    new Upkeep(work.env(), work.transaction())
+                    new ReindexAndCluster(work.env(), work.transaction())
                             .cluster(cluster.relation(), cluster.indexname());
             case SessionStmt.ClusterStmt _ -> {}
             case SessionStmt.ReindexStmt reindex ->
-                    new Upkeep(work.env(), work.transaction()).reindex(reindex, ddl(work));
+                    new ReindexAndCluster(work.env(), work.transaction())
+                            .reindex(reindex, ddl(work));
             default -> DdlExecutor.run(statement, ddl(work));
         }
     }
@@ -442,7 +457,7 @@ public final class SqlEngine implements Engine {
                     plan,
                     work.env().catalog(),
                     options,
-                    step -> Measurements.of(execution.actual(step)),
+                    step -> StepMeasurements.of(execution.actual(step)),
                     new Explain.Times(0, (System.nanoTime() - start) / MILLI));
         }
     }

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.SessionCatalog;
-import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class CatalogRepairTest {
     private final StoreDatabase database = MemoryReplica.database();
     private final CatalogStore store = new CatalogStore();
-    private final Sessions sessions = new Sessions(database, store, new SqlEngine(database), 0, 10);
+    private final Sessions sessions =
+            new Sessions(database, store, new SqlEngine(database, new OneNodeCluster()), 0, 10);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
 
@@ -39,7 +41,7 @@ class CatalogRepairTest {
     }
 
     /// Drops one object and nothing that depends on it.
-    private void dropAlone(Function<Snapshot, @Nullable CatalogObject> finder) {
+    private void dropAlone(Function<CatalogSnapshot, @Nullable CatalogObject> finder) {
         var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         var catalog = new SessionCatalog(store);

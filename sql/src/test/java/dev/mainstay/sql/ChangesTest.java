@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -17,7 +18,12 @@ class ChangesTest {
 
     private final StoreDatabase database = MemoryReplica.database();
     private final Sessions sessions =
-            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 10);
+            new Sessions(
+                    database,
+                    new CatalogStore(),
+                    new SqlEngine(database, new OneNodeCluster()),
+                    0,
+                    10);
     private final TextClient client = new TextClient();
     private final Session session = open(client, "postgres");
 

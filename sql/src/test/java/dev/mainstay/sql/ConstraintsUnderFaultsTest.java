@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -123,7 +124,12 @@ class ConstraintsUnderFaultsTest {
         // other node.
         replica.setSilent();
         var database = replica.newDatabase();
-        return new Sessions(database, new CatalogStore(), new SqlEngine(database), node, 10);
+        return new Sessions(
+                database,
+                new CatalogStore(),
+                new SqlEngine(database, new OneNodeCluster()),
+                node,
+                10);
     }
 
     @BeforeEach

@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -93,7 +94,13 @@ class IsolationTest {
         private Running(List<String> found) {
             this.found = found;
             var database = MemoryReplica.database();
-            sessions = new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 10);
+            sessions =
+                    new Sessions(
+                            database,
+                            new CatalogStore(),
+                            new SqlEngine(database, new OneNodeCluster()),
+                            0,
+                            10);
             observer = new Speaker(sessions);
             assertThat(observer.ask(SETUP)).doesNotContain("!");
         }

@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -21,7 +22,12 @@ class LargeStatementsTest {
 
     private final Database database = MemoryReplica.database();
     private final Sessions sessions =
-            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 2);
+            new Sessions(
+                    database,
+                    new CatalogStore(),
+                    new SqlEngine(database, new OneNodeCluster()),
+                    0,
+                    2);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -26,7 +27,12 @@ class OutcomesTest {
     private final MemoryReplica replica = new MemoryReplica();
     private final StoreDatabase database = replica.newDatabase();
     private final Sessions sessions =
-            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 2);
+            new Sessions(
+                    database,
+                    new CatalogStore(),
+                    new SqlEngine(database, new OneNodeCluster()),
+                    0,
+                    2);
     private final TextClient client = new TextClient();
     private final Session session = open();
     private final Session other = open();

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.Arguments;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.BoundArguments;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -34,7 +35,13 @@ class RowLimitTest {
 
     RowLimitTest() {
         var database = MemoryReplica.database();
-        sessions = new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 1);
+        sessions =
+                new Sessions(
+                        database,
+                        new CatalogStore(),
+                        new SqlEngine(database, new OneNodeCluster()),
+                        0,
+                        1);
         session = sessions.open(new Login("postgres", true, "postgres"), client);
         ask(
                 """
@@ -102,7 +109,7 @@ class RowLimitTest {
                 .hasMessageContaining("violates foreign key constraint");
     }
 
-    private record NoArguments() implements Arguments {
+    private record NoArguments() implements BoundArguments {
 
         @Override
         public int count() {

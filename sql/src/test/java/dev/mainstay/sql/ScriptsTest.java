@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
@@ -54,7 +55,12 @@ class ScriptsTest {
         var client = new TextClient();
         var login = new Login("postgres", true, "postgres");
         try (var sessions =
-                        new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 1);
+                        new Sessions(
+                                database,
+                                new CatalogStore(),
+                                new SqlEngine(database, new OneNodeCluster()),
+                                0,
+                                1);
                 var session = sessions.open(login, client)) {
             for (var line : expected.lines().toList()) {
                 if (!line.startsWith("  ")) {

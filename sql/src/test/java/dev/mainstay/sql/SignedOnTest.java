@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -22,7 +23,12 @@ class SignedOnTest {
 
     private final StoreDatabase database = MemoryReplica.database();
     private final Sessions sessions =
-            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 10);
+            new Sessions(
+                    database,
+                    new CatalogStore(),
+                    new SqlEngine(database, new OneNodeCluster()),
+                    0,
+                    10);
     private final TextClient client = new TextClient();
     private final List<Session> open = new ArrayList<>();
     private final Session postgres = signOn("postgres");

@@ -3,7 +3,8 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.change.Slots;
+import dev.mainstay.sql.change.SlotStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -16,9 +17,14 @@ import org.junit.jupiter.api.Test;
 class SlotsTest {
 
     private final StoreDatabase database = MemoryReplica.database();
-    private final Slots slots = new Slots(database);
+    private final SlotStore slots = new SlotStore(database);
     private final Sessions sessions =
-            new Sessions(database, new CatalogStore(), new SqlEngine(database), 0, 1);
+            new Sessions(
+                    database,
+                    new CatalogStore(),
+                    new SqlEngine(database, new OneNodeCluster()),
+                    0,
+                    1);
     private final TextClient client = new TextClient();
     private final Session session = sessions.open(new Login("postgres", true, "postgres"), client);
 

@@ -3,6 +3,7 @@ package dev.mainstay.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
@@ -120,7 +121,7 @@ class StrictReadsTest {
     }
 
     private static Sessions sessions(MemoryReplica replica, StoreDatabase database) {
-        var engine = new SqlEngine(database);
+        var engine = new SqlEngine(database, new OneNodeCluster());
         replica.setCounting(engine::count);
         return new Sessions(database, new CatalogStore(), engine, 0, 2);
     }

@@ -4,9 +4,9 @@ import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.session.Client;
-import dev.mainstay.sql.session.Column;
+import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.SessionClient;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.StringJoiner;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A client that writes answers down: a line a row, with `|` between the values, then the command's
 /// tag; an error as `! SQLSTATE message`.
-final class TextClient implements Client {
+final class TextClient implements SessionClient {
 
     private final StringBuilder text = new StringBuilder();
     private Formats formats = Formats.DEFAULT;
@@ -38,10 +38,10 @@ final class TextClient implements Client {
     }
 
     @Override
-    public void columns(List<Column> columns, short[] asked) {}
+    public void columns(List<ResultColumn> columns, short[] asked) {}
 
     @Override
-    public void row(List<Column> columns, short[] asked, @Nullable Object[] values) {
+    public void row(List<ResultColumn> columns, short[] asked, @Nullable Object[] values) {
         var line = new StringJoiner("|");
         for (int i = 0; i < columns.size(); i++) {
             var value = values[i];

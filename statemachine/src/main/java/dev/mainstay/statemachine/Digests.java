@@ -4,9 +4,9 @@ import dev.mainstay.statemachine.mvcc.Hash64;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import dev.mainstay.statemachine.mvcc.Marks;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 
 /// Digests as they are kept with every batch, and as a walk over the state gives them.
 final class Digests {
@@ -19,7 +19,7 @@ final class Digests {
 
     private Digests() {}
 
-    static Digest kept(Marks marks) {
+    static Digest kept(StateMetadata marks) {
         var sums = marks.sums();
         return digest(marks, sums.kv(), sums.others());
     }
@@ -69,7 +69,7 @@ final class Digests {
         return sum[0];
     }
 
-    private static Digest digest(Marks marks, long kvSum, long othersSum) {
+    private static Digest digest(StateMetadata marks, long kvSum, long othersSum) {
         var position = marks.position();
         return new Digest(
                 position.index(),

@@ -7,24 +7,24 @@ import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.ChangeFeed;
-import dev.mainstay.statemachine.mvcc.Definitions;
+import dev.mainstay.statemachine.mvcc.DefinitionCache;
 import dev.mainstay.statemachine.mvcc.Garbage;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import dev.mainstay.statemachine.mvcc.Marks;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.OpenState;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import dev.mainstay.statemachine.mvcc.Records;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader.Peeked;
 import dev.mainstay.statemachine.storage.ByteStore;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +36,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A store over an ordered byte store. Every change of state is one atomic batch that carries its
-/// own [Marks], so whatever state is found after a crash says itself how far it is.
+/// own [StateMetadata], so whatever state is found after a crash says itself how far it is.
 public final class MvccStore implements Store {
 
     private final ByteStore bytes;
@@ -48,10 +48,10 @@ public final class MvccStore implements Store {
     private final ByteBatch batch;
 
     /// Volatile: readers on other threads take it together with what they read, see [#turns].
-    private volatile Marks marks;
+    private volatile StateMetadata marks;
 
     /// Volatile, and taken together with what is read, like [#marks].
-    private volatile Definitions definitions = new Definitions();
+    private volatile DefinitionCache definitions = new DefinitionCache();
 
     /// Odd while a batch is being written. A reader that finds the same even number before and
     /// after has read one state, and [#marks] belong to it. Written by the apply thread alone.
@@ -191,7 +191,7 @@ public final class MvccStore implements Store {
     @Override
     public byte @Nullable [] record(byte[] key) {
         if (!Keyspace.isDefinition(key)) {
-            return bytes.get(Family.CURRENT, key);
+            return bytes.get(ColumnFamily.CURRENT, key);
         }
         long before = turns;
         var present = definitions;
@@ -200,7 +200,7 @@ public final class MvccStore implements Store {
         if (known != null && isSame && turns == before) {
             return known.length == 0 ? null : known;
         }
-        var read = bytes.get(Family.CURRENT, key);
+        var read = bytes.get(ColumnFamily.CURRENT, key);
         if (isSame && turns == before) {
             present.keep(Key.copyOf(key), read);
         }
@@ -220,7 +220,7 @@ public final class MvccStore implements Store {
 
     @Override
     public long sizeOf(byte[] from, byte[] to) {
-        return bytes.sizeOf(Family.CURRENT, from, to);
+        return bytes.sizeOf(ColumnFamily.CURRENT, from, to);
     }
 
     @Override
@@ -230,7 +230,7 @@ public final class MvccStore implements Store {
 
     @Override
     public void readAhead(List<KeyRange> ranges) {
-        ranges.forEach(range -> bytes.readAhead(Family.CURRENT, range.span()));
+        ranges.forEach(range -> bytes.readAhead(ColumnFamily.CURRENT, range.span()));
     }
 
     @Override
@@ -265,7 +265,7 @@ public final class MvccStore implements Store {
     public @Nullable PointRead getFromMemory(Key key) {
         for (int tries = 0; tries < 2; tries++) {
             long before = turns;
-            var row = bytes.peek(Family.CURRENT, key.bytes());
+            var row = bytes.peek(ColumnFamily.CURRENT, key.bytes());
             var revision = marks.position().revision();
             if (row == null) {
                 return null;
@@ -275,7 +275,7 @@ public final class MvccStore implements Store {
             }
         }
         try (var view = openSnapshotView()) {
-            var row = view.reader().rows().peek(Family.CURRENT, key.bytes());
+            var row = view.reader().rows().peek(ColumnFamily.CURRENT, key.bytes());
             return row == null
                     ? null
                     : new PointRead(view.position().revision(), version(key, row));
@@ -288,7 +288,7 @@ public final class MvccStore implements Store {
     }
 
     private static @Nullable Version version(Key key, Peeked row) {
-        return row.value() == null ? null : Records.version(key.bytes(), row.value());
+        return row.value() == null ? null : VersionRecords.version(key.bytes(), row.value());
     }
 
     @Override
@@ -372,8 +372,8 @@ public final class MvccStore implements Store {
 
     @Override
     public long historyBytes() {
-        var from = Records.endedAfter(marks.floors().history());
-        return bytes.sizeOf(Family.ENDED, from, Records.endedAfter(Long.MAX_VALUE));
+        var from = VersionRecords.endedAfter(marks.floors().history());
+        return bytes.sizeOf(ColumnFamily.ENDED, from, VersionRecords.endedAfter(Long.MAX_VALUE));
     }
 
     @Override
@@ -389,22 +389,22 @@ public final class MvccStore implements Store {
         bytes.close();
     }
 
-    private void writeMarks(Marks after) {
+    private void writeMarks(StateMetadata after) {
         try {
-            batch.put(Family.META, MetaRows.marks(), after.encode());
+            batch.put(ColumnFamily.META, MetaRows.marks(), after.encode());
             write(after, false);
         } finally {
             batch.clear();
         }
     }
 
-    private void write(Marks after, boolean changesDefinitions) {
+    private void write(StateMetadata after, boolean changesDefinitions) {
         long turn = turns | 1;
         turns = turn;
         bytes.write(batch);
         marks = after;
         if (changesDefinitions) {
-            definitions = new Definitions();
+            definitions = new DefinitionCache();
         }
         // Stays odd after a throw: nobody knows then whether the batch was written, and readers
         // take the marks out of their snapshot.
@@ -425,7 +425,7 @@ public final class MvccStore implements Store {
         boolean isNewest = (before & 1) == 0 && turns == before;
         if (!isNewest) {
             now = new StateReader(snapshot).marks();
-            present = new Definitions();
+            present = new DefinitionCache();
         }
         var state = new OpenState(snapshot, now, present);
         var view = Objects.requireNonNull(state.view(), "it was just opened");

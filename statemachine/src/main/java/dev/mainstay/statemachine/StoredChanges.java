@@ -3,7 +3,7 @@ package dev.mainstay.statemachine;
 import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.ChangeSource;
 import dev.mainstay.statemachine.feed.CompactedException;
-import dev.mainstay.statemachine.feed.Revised;
+import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
 import dev.mainstay.statemachine.mvcc.SnapshotView;
@@ -25,7 +25,7 @@ final class StoredChanges implements ChangeSource {
     }
 
     @Override
-    public List<Revised> read(long from, long to, long bytesMax) throws CompactedException {
+    public List<RevisionChanges> read(long from, long to, long bytesMax) throws CompactedException {
         try (var view = views.get()) {
             if (from < view.kvFloor()) {
                 throw new CompactedException(view.kvFloor());
@@ -34,14 +34,15 @@ final class StoredChanges implements ChangeSource {
         }
     }
 
-    private static List<Revised> read(StateReader reader, long from, long to, long bytesMax) {
-        var batch = new ArrayList<Revised>();
+    private static List<RevisionChanges> read(
+            StateReader reader, long from, long to, long bytesMax) {
+        var batch = new ArrayList<RevisionChanges>();
         long room = bytesMax;
         try (var walk = ChangeRows.walk(reader.rows(), from)) {
             for (var next = walk.next();
                     next != null && next.revision() <= to && (room > 0 || batch.isEmpty());
                     next = walk.next()) {
-                var revised = new Revised(next.revision(), changes(reader, next));
+                var revised = new RevisionChanges(next.revision(), changes(reader, next));
                 batch.add(revised);
                 room -= bytes(revised);
             }
@@ -60,7 +61,7 @@ final class StoredChanges implements ChangeSource {
         return changes;
     }
 
-    private static long bytes(Revised revised) {
+    private static long bytes(RevisionChanges revised) {
         long bytes = OVERHEAD_BYTES;
         for (var change : revised.changes()) {
             bytes += OVERHEAD_BYTES + change.key().length();

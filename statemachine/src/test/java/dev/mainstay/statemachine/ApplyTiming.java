@@ -10,7 +10,7 @@ import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteSnapshot;
 import dev.mainstay.statemachine.storage.ByteStore;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import java.io.IOException;
@@ -110,7 +110,7 @@ final class ApplyTiming {
         }
 
         @Override
-        public byte @Nullable [] get(Family family, byte[] key) {
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
             long from = System.nanoTime();
             var value = inner.get(family, key);
             reading += System.nanoTime() - from;
@@ -119,7 +119,7 @@ final class ApplyTiming {
 
         @Override
         public ByteCursor scan(
-                Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+                ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
             return inner.scan(family, from, to, descending);
         }
 

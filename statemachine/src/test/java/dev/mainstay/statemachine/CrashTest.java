@@ -3,7 +3,7 @@ package dev.mainstay.statemachine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.statemachine.feed.ChangeFeed;
-import dev.mainstay.statemachine.mvcc.Marks;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.storage.FaultyStore;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import dev.mainstay.statemachine.storage.StorageFailure;
@@ -62,7 +62,8 @@ class CrashTest {
     private static void assertIsOf(LogOfEntries log, Store store) {
         var digest = store.recomputeDigest();
         int at = (int) digest.index();
-        assertThat(digest).isEqualTo(at < 0 ? Digests.kept(Marks.EMPTY) : log.digests.get(at));
+        assertThat(digest)
+                .isEqualTo(at < 0 ? Digests.kept(StateMetadata.EMPTY) : log.digests.get(at));
     }
 
     private static void breakOff(Store store, LogOfEntries log, long n) {

@@ -23,7 +23,7 @@ import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.command.Verdict.Failure;
 import dev.mainstay.statemachine.feed.Change;
-import dev.mainstay.statemachine.feed.Revised;
+import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Version;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class Model {
 
     final List<TreeMap<Key, Version>> states = new ArrayList<>();
-    final List<Revised> feed = new ArrayList<>();
+    final List<RevisionChanges> feed = new ArrayList<>();
     final TreeMap<Long, Long> leases = new TreeMap<>();
     final TreeMap<String, byte[]> settings = new TreeMap<>();
     final Map<TxnId, Verdict> outcomes = new HashMap<>();
@@ -247,7 +247,7 @@ final class Model {
             return new Verdict.Done(revision(), branch);
         }
         states.add(new TreeMap<>(now));
-        feed.add(new Revised(revision(), changes));
+        feed.add(new RevisionChanges(revision(), changes));
         changes = new ArrayList<>();
         return new Verdict.Committed(revision(), branch);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.statemachine.feed.ChangeFeed;
 import dev.mainstay.statemachine.feed.CompactedException;
-import dev.mainstay.statemachine.mvcc.Marks;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -82,7 +82,7 @@ final class ModelRun {
         store = MvccStore.open(medium.bytes(), feed, settings);
         int index = (int) store.position().index();
         assertThat(store.digest())
-                .isEqualTo(index < 0 ? Digests.kept(Marks.EMPTY) : log.digests.get(index));
+                .isEqualTo(index < 0 ? Digests.kept(StateMetadata.EMPTY) : log.digests.get(index));
     }
 
     private void replay(int entriesMax) {

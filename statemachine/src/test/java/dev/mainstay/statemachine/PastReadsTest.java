@@ -9,7 +9,7 @@ import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ByteStore;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -51,14 +51,14 @@ class PastReadsTest {
         }
 
         @Override
-        public byte @Nullable [] get(Family family, byte[] key) {
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
             reads++;
             return inner.get(family, key);
         }
 
         @Override
         public ByteCursor scan(
-                Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+                ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
             reads++;
             return inner.scan(family, from, to, descending);
         }

@@ -8,8 +8,8 @@ import dev.mainstay.statemachine.command.Command.Commit;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import dev.mainstay.statemachine.mvcc.Records;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -90,7 +90,7 @@ class StoreReadsTest {
     }
 
     private static long revision(byte @Nullable [] record) {
-        return record == null ? 0 : Records.modRevision(record);
+        return record == null ? 0 : VersionRecords.modRevision(record);
     }
 
     @Test

@@ -4,7 +4,7 @@ import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvAnswer.Found;
 import dev.mainstay.statemachine.command.Result;
 import dev.mainstay.statemachine.feed.Change;
-import dev.mainstay.statemachine.feed.Revised;
+import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Version;
 import java.util.HexFormat;
@@ -54,7 +54,7 @@ final class Text {
                 .collect(Collectors.joining(" ", "{", "}"));
     }
 
-    static String of(Revised revised) {
+    static String of(RevisionChanges revised) {
         return revised.changes().stream()
                 .map(Text::of)
                 .collect(Collectors.joining(" ", revised.revision() + ": ", ""));

@@ -8,7 +8,7 @@ import static dev.mainstay.statemachine.TestGroup.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.statemachine.apply.AnswerRoom;
+import dev.mainstay.statemachine.apply.AnswerBudget;
 import dev.mainstay.statemachine.apply.RangeRead;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.Command.Commit;
@@ -38,7 +38,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.MalformedBytesException;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -417,12 +417,12 @@ class TransitionTest {
     void outcomesOfTheFirstFormat_areFound_untilTheyAreCollected() {
         var command = new VoidTxn(group.id(), 1);
         group.apply(command);
-        try (var rows = group.bytes().scan(Family.OUTCOME, new byte[0], null, false);
+        try (var rows = group.bytes().scan(ColumnFamily.OUTCOME, new byte[0], null, false);
                 var batch = group.bytes().newBatch()) {
             assertThat(rows.next()).isTrue();
             // Without the zero and the revision.
             batch.put(
-                    Family.OUTCOME,
+                    ColumnFamily.OUTCOME,
                     rows.key(),
                     Arrays.copyOfRange(rows.value(), 2, rows.value().length));
             group.bytes().write(batch);
@@ -433,7 +433,7 @@ class TransitionTest {
         group.apply(new RaiseOutcomeFloor(group.id(), group.revision(), group.revision()));
         while (group.store().collectGarbage()) {}
 
-        try (var rows = group.bytes().scan(Family.OUTCOME, new byte[0], null, false)) {
+        try (var rows = group.bytes().scan(ColumnFamily.OUTCOME, new byte[0], null, false)) {
             assertThat(rows.next()).isTrue();
             assertThat(rows.value()[0]).isZero();
         }
@@ -487,7 +487,7 @@ class TransitionTest {
     }
 
     private static KvAnswer.Range read(KvOp.Range op, ReadView view) {
-        return RangeRead.answer(op, view, view.position().revision(), AnswerRoom.ofCall());
+        return RangeRead.answer(op, view, view.position().revision(), AnswerBudget.ofCall());
     }
 
     private Command commit(long readAt, Key written, Expect expect) {

@@ -31,11 +31,11 @@ public final class Compare {
                     "jetcd", "true");
 
     private final Options options;
-    private final Report report;
+    private final ComparisonReport report;
 
     private Compare(Options options) {
         this.options = options;
-        report = new Report(options.text("a"), options.text("b"));
+        report = new ComparisonReport(options.text("a"), options.text("b"));
     }
 
     public static void main(String[] arguments) throws Exception {

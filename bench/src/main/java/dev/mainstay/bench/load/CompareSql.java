@@ -1,6 +1,6 @@
 package dev.mainstay.bench.load;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import java.io.IOException;
@@ -140,7 +140,7 @@ public final class CompareSql {
         var environment = new LinkedHashMap<>(Map.of("PGHOST", "127.0.0.1", "PGUSER", "postgres"));
         environment.putAll(side.environment);
         environment.put("PGDATABASE", "postgres");
-        var ran = Command.run(line, environment, "", Duration.ofMinutes(30));
+        var ran = ExternalCommand.run(line, environment, "", Duration.ofMinutes(30));
         if (!ran.succeeded()) {
             throw new IOException(
                     "%s: %s: %s".formatted(side.product, String.join(" ", line), ran.err()));

@@ -46,8 +46,8 @@ final class Generator {
         this.eventLoop = eventLoop;
         method =
                 switch (phase.operation()) {
-                    case PUT -> Wire.PUT;
-                    case GET -> Wire.RANGE;
+                    case PUT -> RawRequests.PUT;
+                    case GET -> RawRequests.RANGE;
                 };
         drained = new CountDownLatch(phase.inFlight());
     }
@@ -71,7 +71,7 @@ final class Generator {
 
     /// Every key once, in order: the preparation of a key space.
     static void fill(KeySpace keys, ManagedChannel channel) {
-        var method = Wire.PUT;
+        var method = RawRequests.PUT;
         for (var key = 0; key < keys.size(); key++) {
             var answer =
                     ClientCalls.blockingUnaryCall(
@@ -79,7 +79,7 @@ final class Generator {
                             method,
                             CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS),
                             keys.request(Phase.Operation.PUT, key));
-            if (!Wire.isPutAnswer(answer)) {
+            if (!RawRequests.isPutAnswer(answer)) {
                 throw new IllegalStateException("not an answer to a put");
             }
         }

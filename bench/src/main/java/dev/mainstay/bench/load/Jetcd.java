@@ -1,6 +1,6 @@
 package dev.mainstay.bench.load;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.GetResponse;
@@ -45,7 +45,7 @@ public final class Jetcd {
                         Jetcd.class.getName(),
                         Integer.toString(seconds),
                         String.join(",", endpoints));
-        var ran = Command.run(line, Duration.ofSeconds(60 + 4L * seconds));
+        var ran = ExternalCommand.run(line, Duration.ofSeconds(60 + 4L * seconds));
         if (!ran.succeeded()) {
             throw new IOException(
                     "jetcd: exit %d%n%s%s".formatted(ran.exit(), ran.out(), ran.err()));

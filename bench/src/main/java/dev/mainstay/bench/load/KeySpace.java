@@ -22,8 +22,8 @@ final class KeySpace {
             var key = "bench/%08d".formatted(i).getBytes(StandardCharsets.US_ASCII);
             values[i] = new byte[valueBytes];
             random.nextBytes(values[i]);
-            puts[i] = Wire.put(key, values[i]);
-            gets[i] = Wire.get(key);
+            puts[i] = RawRequests.put(key, values[i]);
+            gets[i] = RawRequests.get(key);
         }
     }
 
@@ -40,8 +40,8 @@ final class KeySpace {
 
     boolean isRight(Phase.Operation operation, int key, byte[] answer) {
         return switch (operation) {
-            case PUT -> Wire.isPutAnswer(answer);
-            case GET -> Wire.isGetAnswer(answer, values[key]);
+            case PUT -> RawRequests.isPutAnswer(answer);
+            case GET -> RawRequests.isGetAnswer(answer, values[key]);
         };
     }
 }

@@ -2,9 +2,9 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Clusters;
-import dev.mainstay.jepsen.cluster.Digests;
 import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.KvCluster;
+import dev.mainstay.jepsen.cluster.MemberDigests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -118,9 +118,9 @@ public final class KillLoop {
         return isFast && isClean && isSame;
     }
 
-    private Ledger ledger(KvCluster cluster) {
+    private WriteAudit ledger(KvCluster cluster) {
         try (var stored = new KeyValues(cluster.endpoint(cluster.awaitLeader()))) {
-            var ledger = Ledger.of(writers, stored);
+            var ledger = WriteAudit.of(writers, stored);
             System.out.println(ledger);
             return ledger;
         }
@@ -130,8 +130,8 @@ public final class KillLoop {
         if (!cluster.product().equals("mainstay")) {
             return true;
         }
-        var digests = Digests.atOneIndex(cluster, RECOVERY);
-        var isSame = Digests.areEqual(digests);
+        var digests = MemberDigests.atOneIndex(cluster, RECOVERY);
+        var isSame = MemberDigests.areEqual(digests);
         System.out.printf(
                 "digests at index %d: %s%n",
                 digests.getFirst().getIndex(), isSame ? "equal" : "DIFFERENT " + digests);

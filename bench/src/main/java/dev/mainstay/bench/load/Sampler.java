@@ -1,7 +1,7 @@
 package dev.mainstay.bench.load;
 
-import dev.mainstay.jepsen.cluster.Command;
 import dev.mainstay.jepsen.cluster.Directories;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.KvCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ final class Sampler {
 
     private static String jcmd(long pid, String command) throws IOException {
         var program = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        var ran = Command.run(List.of(program, Long.toString(pid), command), JCMD);
+        var ran = ExternalCommand.run(List.of(program, Long.toString(pid), command), JCMD);
         if (!ran.succeeded()) {
             throw new IOException("jcmd: " + ran.out() + ran.err());
         }

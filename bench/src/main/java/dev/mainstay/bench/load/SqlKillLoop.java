@@ -2,8 +2,8 @@ package dev.mainstay.bench.load;
 
 import dev.mainstay.bench.load.Interruption.Lives;
 import dev.mainstay.jepsen.cluster.Await;
-import dev.mainstay.jepsen.cluster.Digests;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
+import dev.mainstay.jepsen.cluster.MemberDigests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ public final class SqlKillLoop {
     private boolean run() throws IOException, InterruptedException, SQLException {
         var clockError = Duration.ofMinutes(options.number("clock-minutes"));
         try (var cluster = MainstayCluster.start(NODES, options.settings());
-                var clocks = new WrongClocks(cluster, clockError)) {
+                var clocks = new SkewedClocks(cluster, clockError)) {
             try (var connection = DriverManager.getConnection(jdbc(cluster, 0, 60));
                     var statement = connection.createStatement()) {
                 // Without a key, so that a row could be there twice.
@@ -167,7 +167,7 @@ public final class SqlKillLoop {
                 .formatted(hosts(cluster, first), target);
     }
 
-    private void interruptAll(MainstayCluster cluster, WrongClocks clocks)
+    private void interruptAll(MainstayCluster cluster, SkewedClocks clocks)
             throws IOException, InterruptedException, SQLException {
         var all = new ArrayList<Interruption>();
         for (var kind : Interruption.values()) {
@@ -175,7 +175,7 @@ public final class SqlKillLoop {
         }
         var random = new Random(options.number("seed"));
         Collections.shuffle(all, random);
-        var comebacks = new Comebacks(cluster, lives);
+        var comebacks = new NodeRestarts(cluster, lives);
         for (var kind : all) {
             clocks.move(random);
             Thread.sleep(random.nextInt(500, 2_000));
@@ -187,7 +187,7 @@ public final class SqlKillLoop {
         System.out.println(comebacks);
     }
 
-    private void interrupt(MainstayCluster cluster, Interruption kind, Comebacks comebacks)
+    private void interrupt(MainstayCluster cluster, Interruption kind, NodeRestarts comebacks)
             throws IOException, SQLException {
         if (kind != Interruption.KILL) {
             awaitCaughtUp(cluster);
@@ -199,11 +199,11 @@ public final class SqlKillLoop {
         }
         var present = writers.stream().map(SqlWriter::beginPause).toList();
         kind.strike(cluster, leader);
-        present.forEach(Pause::changed);
+        present.forEach(WritePause::changed);
         Await.until(
                 "all write again",
                 RECOVERY,
-                () -> present.stream().allMatch(Pause::isOver),
+                () -> present.stream().allMatch(WritePause::isOver),
                 () -> "after a " + kind);
         var told = new TreeMap<String, Long>();
         for (var writer : writers) {
@@ -235,7 +235,7 @@ public final class SqlKillLoop {
     private boolean verdict(MainstayCluster cluster) throws SQLException {
         long acknowledged = writers.stream().mapToLong(w -> w.acknowledged.cardinality()).sum();
         long tried = writers.stream().mapToLong(w -> w.count).sum();
-        var digests = Digests.atOneIndex(cluster, RECOVERY);
+        var digests = MemberDigests.atOneIndex(cluster, RECOVERY);
         long wrong = 0;
         for (int node = 0; node < NODES; node++) {
             wrong += wrong(cluster.sqlPort(node));
@@ -243,7 +243,10 @@ public final class SqlKillLoop {
         System.out.printf(
                 "rows acknowledged %,d of %,d tried; missing or doubled on any node %d; digests"
                         + " %s%n",
-                acknowledged, tried, wrong, Digests.areEqual(digests) ? "equal" : "DIFFERENT");
+                acknowledged,
+                tried,
+                wrong,
+                MemberDigests.areEqual(digests) ? "equal" : "DIFFERENT");
         pauses.forEach((kind, times) ->
                 System.out.printf(
                         "%s: writers waited p50 %d ms, p99 %d ms, max %d ms%n",
@@ -257,7 +260,7 @@ public final class SqlKillLoop {
                 wrong == 0
                         && (!isRouted() || refusals.isEmpty())
                         && readers.wrong().isEmpty()
-                        && Digests.areEqual(digests)
+                        && MemberDigests.areEqual(digests)
                         && isSoonEnough()
                         && acknowledged > 0;
         System.out.println(isPassed ? "PASS" : "FAIL");

@@ -1,6 +1,6 @@
 package dev.mainstay.bench.load;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.Connection;
@@ -26,7 +26,7 @@ abstract sealed class SqlWriter implements Runnable {
     private final AtomicBoolean stop;
 
     /// Volatile: begun by whoever changes the leader.
-    private volatile Pause pause = new Pause();
+    private volatile WritePause pause = new WritePause();
 
     /// @param url with all hosts
     SqlWriter(int number, String url, AtomicBoolean stop) {
@@ -45,8 +45,8 @@ abstract sealed class SqlWriter implements Runnable {
     }
 
     /// The leader changes now.
-    final Pause beginPause() {
-        var begun = new Pause();
+    final WritePause beginPause() {
+        var begun = new WritePause();
         pause = begun;
         return begun;
     }
@@ -106,7 +106,8 @@ abstract sealed class SqlWriter implements Runnable {
         }
 
         static boolean isInstalled() throws IOException {
-            return Command.run(List.of("sh", "-c", "command -v psql"), PATIENCE).succeeded();
+            return ExternalCommand.run(List.of("sh", "-c", "command -v psql"), PATIENCE)
+                    .succeeded();
         }
 
         @Override
@@ -117,7 +118,7 @@ abstract sealed class SqlWriter implements Runnable {
                     long startedAt = System.nanoTime();
                     var insert = "insert into written values (%d, %d)".formatted(number, mine);
                     var line = List.of("psql", "-Xqd", url, "-c", insert);
-                    if (Command.run(line, PATIENCE).succeeded()) {
+                    if (ExternalCommand.run(line, PATIENCE).succeeded()) {
                         acknowledged(mine, startedAt);
                     }
                     LockSupport.parkNanos(REST_NANOS);

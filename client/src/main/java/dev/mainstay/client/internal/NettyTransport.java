@@ -47,7 +47,7 @@ public final class NettyTransport implements Transport {
 
     /// @param user null for whoever needs no password
     /// @throws IllegalArgumentException these certificates cannot be used
-    public NettyTransport(ChannelCredentials credentials, @Nullable SignOn user) {
+    public NettyTransport(ChannelCredentials credentials, @Nullable Authentication user) {
         this.credentials = credentials;
         if (user != null) {
             interceptors.add(user);

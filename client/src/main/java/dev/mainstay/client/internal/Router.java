@@ -1,6 +1,6 @@
 package dev.mainstay.client.internal;
 
-import dev.mainstay.client.internal.Method.Route;
+import dev.mainstay.client.internal.RpcMethod.Route;
 import dev.mainstay.client.proto.MemberStatus;
 import dev.mainstay.client.proto.MembersRequest;
 import dev.mainstay.client.proto.MembersResponse;
@@ -29,30 +29,34 @@ public final class Router {
     private static final Metadata.Key<String> CLUSTER =
             Metadata.Key.of("mainstay-cluster", Metadata.ASCII_STRING_MARSHALLER);
 
-    private final Cluster cluster;
+    private final ClusterConnection cluster;
     private final boolean discovers;
-    private final List<Node> seeds;
-    private final @Nullable Node preferred;
+    private final List<NodeConnection> seeds;
+    private final @Nullable NodeConnection preferred;
 
     /// Every node ever heard of, by address; a cluster has few.
-    private final ConcurrentHashMap<String, Node> known = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, NodeConnection> known = new ConcurrentHashMap<>();
 
     /// True while a round of questions runs or its gap passes.
     private final AtomicBoolean asking = new AtomicBoolean();
 
     // Replaced as a whole by the round in flight; read on every call.
-    private volatile List<Node> candidates;
-    private volatile @Nullable Node leader;
-    private volatile Node home;
+    private volatile List<NodeConnection> candidates;
+    private volatile @Nullable NodeConnection leader;
+    private volatile NodeConnection home;
 
     /// The cluster of the first node that answered, and the only one from then on: an address may
     /// be given to another's node, and what this client has written and seen is not there.
     private volatile @Nullable String clusterId;
 
-    Router(Cluster cluster, List<String> seeds, boolean discovers, @Nullable String preferred) {
+    Router(
+            ClusterConnection cluster,
+            List<String> seeds,
+            boolean discovers,
+            @Nullable String preferred) {
         this.cluster = cluster;
         this.discovers = discovers;
-        var nodes = new ArrayList<Node>(seeds.size());
+        var nodes = new ArrayList<NodeConnection>(seeds.size());
         for (var address : seeds) {
             nodes.add(node(address));
         }
@@ -80,17 +84,17 @@ public final class Router {
         return headers;
     }
 
-    public Node node(String address) {
-        return known.computeIfAbsent(address, a -> new Node(a, cluster.transport()));
+    public NodeConnection node(String address) {
+        return known.computeIfAbsent(address, a -> new NodeConnection(a, cluster.transport()));
     }
 
     /// The node that reads go to while it works.
-    public Node home() {
+    public NodeConnection home() {
         return home;
     }
 
     /// The node to try now, after `last` did not answer (null = first attempt).
-    public Node choose(Route route, @Nullable Node last) {
+    public NodeConnection choose(Route route, @Nullable NodeConnection last) {
         long now = System.nanoTime();
         var first = route == Route.LEADER ? leader : null;
         if (first != null && first != last && first.isUsable(now)) {
@@ -103,9 +107,10 @@ public final class Router {
         return another(candidates, last, now);
     }
 
-    private static Node another(List<Node> nodes, @Nullable Node last, long now) {
+    private static NodeConnection another(
+            List<NodeConnection> nodes, @Nullable NodeConnection last, long now) {
         int start = ThreadLocalRandom.current().nextInt(nodes.size());
-        @Nullable Node best = null;
+        @Nullable NodeConnection best = null;
         for (int i = 0; i < nodes.size(); i++) {
             var node = nodes.get((start + i) % nodes.size());
             if (node == last) {
@@ -125,7 +130,7 @@ public final class Router {
     }
 
     /// A node gave no answer.
-    public void failed(Node node) {
+    public void failed(NodeConnection node) {
         if (node == leader) {
             leader = null;
         }
@@ -165,10 +170,10 @@ public final class Router {
     /// Asks one node after the other who leads, until one knows.
     private final class Round implements Receiver<MembersResponse> {
 
-        private final List<Node> order;
+        private final List<NodeConnection> order;
         private int next;
 
-        Round(List<Node> order) {
+        Round(List<NodeConnection> order) {
             this.order = order;
         }
 
@@ -179,7 +184,7 @@ public final class Router {
             }
             var node = order.get(next++);
             cluster.start(
-                    Methods.MEMBERS_ONCE,
+                    RpcMethods.MEMBERS_ONCE,
                     MembersRequest.getDefaultInstance(),
                     System.nanoTime() + QUESTION_NANOS,
                     node,
@@ -187,7 +192,7 @@ public final class Router {
         }
 
         @Override
-        public void answered(MembersResponse answer, Node from) {
+        public void answered(MembersResponse answer, NodeConnection from) {
             var id = Long.toUnsignedString(answer.getClusterId());
             if (clusterId != null && !id.equals(clusterId)) {
                 // A proxy may have dropped what would have made it refuse.
@@ -207,7 +212,7 @@ public final class Router {
         }
 
         @Override
-        public void failed(Fault fault) {
+        public void failed(CallFailure fault) {
             askNext();
         }
 
@@ -218,8 +223,8 @@ public final class Router {
 
     /// Takes over what a node knows; true when it knows a leader.
     private boolean learn(MembersResponse answer) {
-        var nodes = new ArrayList<Node>();
-        @Nullable Node leading = null;
+        var nodes = new ArrayList<NodeConnection>();
+        @Nullable NodeConnection leading = null;
         for (var member : answer.getMembersList()) {
             var node = nodeOf(member);
             if (node == null) {
@@ -243,7 +248,7 @@ public final class Router {
         return !answer.getLeader().isEmpty();
     }
 
-    private @Nullable Node nodeOf(MemberStatus member) {
+    private @Nullable NodeConnection nodeOf(MemberStatus member) {
         if (member.getPending() || member.getGrpcAddress().isEmpty()) {
             return null;
         }
@@ -251,6 +256,6 @@ public final class Router {
     }
 
     void close() {
-        known.values().forEach(Node::close);
+        known.values().forEach(NodeConnection::close);
     }
 }

@@ -26,10 +26,10 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
 
     private static final int DOUBLINGS_MAX = 10;
 
-    private final Cluster cluster;
-    private final Method<Q, A> method;
+    private final ClusterConnection cluster;
+    private final RpcMethod<Q, A> method;
     private final long deadline;
-    private final @Nullable Node pin;
+    private final @Nullable NodeConnection pin;
     private final Receiver<? super A> receiver;
 
     private Q message;
@@ -38,7 +38,7 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
     /// Those that ended because their time was over.
     private int slowAttempts;
 
-    private @Nullable Node node;
+    private @Nullable NodeConnection node;
     private @Nullable A answer;
     private boolean maybeExecuted;
     private boolean leaderMissing;
@@ -54,11 +54,11 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
     /// @param deadline a value of [System#nanoTime]
     /// @param pin the only node to ask; null = the router chooses
     UnaryCall(
-            Cluster cluster,
-            Method<Q, A> method,
+            ClusterConnection cluster,
+            RpcMethod<Q, A> method,
             Q message,
             long deadline,
-            @Nullable Node pin,
+            @Nullable NodeConnection pin,
             Receiver<? super A> receiver) {
         this.cluster = cluster;
         this.method = method;
@@ -160,15 +160,15 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         judge(status.isOk() ? Status.INTERNAL.withDescription("no answer") : status, sent, target);
     }
 
-    private void judge(Status status, boolean sent, Node target) {
-        var judgement = Judgement.of(status, sent);
+    private void judge(Status status, boolean sent, NodeConnection target) {
+        var judgement = AttemptOutcome.of(status, sent);
         slowAttempts += status.getCode() == Status.Code.DEADLINE_EXCEEDED ? 1 : 0;
         // An attempt that was cut off by the end of the call's own time says less than the one
         // before it.
         boolean isCutOff = deadline - System.nanoTime() <= 0 && attempts > 1;
         if (!isCutOff || status.getCode() != Status.Code.DEADLINE_EXCEEDED) {
             lastStatus = status;
-            leaderMissing = judgement == Judgement.LEADERLESS;
+            leaderMissing = judgement == AttemptOutcome.LEADERLESS;
         }
         switch (judgement) {
             case FINAL -> target.succeeded();
@@ -180,24 +180,24 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
                 }
             }
         }
-        if (judgement == Judgement.UNKNOWN && !maybeExecuted) {
+        if (judgement == AttemptOutcome.UNKNOWN && !maybeExecuted) {
             maybeExecuted = true;
             message = method.repeated().apply(message);
         }
         if (mayRepeat(judgement)) {
             pauseAndRepeat();
         } else {
-            receiver.failed(fault(judgement == Judgement.FINAL));
+            receiver.failed(fault(judgement == AttemptOutcome.FINAL));
         }
     }
 
-    private boolean mayRepeat(Judgement judgement) {
-        if (judgement == Judgement.FINAL || isCancelled) {
+    private boolean mayRepeat(AttemptOutcome judgement) {
+        if (judgement == AttemptOutcome.FINAL || isCancelled) {
             return false;
         }
         return switch (method.repeat()) {
             case ALWAYS -> true;
-            case IF_REFUSED -> judgement != Judgement.UNKNOWN;
+            case IF_REFUSED -> judgement != AttemptOutcome.UNKNOWN;
             case NEVER -> false;
         };
     }
@@ -216,11 +216,11 @@ public final class UnaryCall<Q, A> extends ClientCall.Listener<A> {
         receiver.failed(fault(false));
     }
 
-    private Fault fault(boolean isFinal) {
+    private CallFailure fault(boolean isFinal) {
         if (!isFinal && cluster.isClosed()) {
-            return new Fault(Fault.CLOSED, false, maybeExecuted, false, attempts, node);
+            return new CallFailure(CallFailure.CLOSED, false, maybeExecuted, false, attempts, node);
         }
-        return new Fault(lastStatus, isFinal, maybeExecuted, leaderMissing, attempts, node);
+        return new CallFailure(lastStatus, isFinal, maybeExecuted, leaderMissing, attempts, node);
     }
 
     /// Ends the call early. Its receiver still hears the end.

@@ -1,6 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
-import dev.mainstay.consensus.Encryption;
+import dev.mainstay.consensus.PeerEncryption;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,7 +72,7 @@ final class Appender extends LogAppenderBase {
             LeaderState leader,
             FollowerInfo follower,
             MainstayRpc.Hooks hooks,
-            Encryption encryption) {
+            PeerEncryption encryption) {
         super(division, leader, follower);
         this.hooks = hooks;
         entries = connection(WireFormat.Kind.ENTRIES, encryption);
@@ -80,7 +80,7 @@ final class Appender extends LogAppenderBase {
         installs = connection(WireFormat.Kind.INSTALL, encryption);
     }
 
-    private MemberConnection connection(WireFormat.Kind kind, Encryption encryption) {
+    private MemberConnection connection(WireFormat.Kind kind, PeerEncryption encryption) {
         return new MemberConnection(
                 kind, getFollowerId(), () -> getFollower().getPeer().getAddress(), encryption);
     }
@@ -342,7 +342,7 @@ final class Appender extends LogAppenderBase {
         }
         // Ratis locks the whole member for this, and whoever steps down has that lock.
         var request =
-                OwnThread.await(
+                UninterruptibleTask.await(
                         () -> newInstallSnapshotNotificationRequest(first),
                         LOCK_MILLIS_MAX,
                         "this member is busy");

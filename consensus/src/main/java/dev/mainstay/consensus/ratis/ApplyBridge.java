@@ -117,7 +117,8 @@ final class ApplyBridge extends BaseStateMachine {
             machine.install();
             events.installed();
         }
-        OvertakenLog.reconcile(storage.getStorageDir().getCurrentDir().toPath(), machine.durable());
+        LogStateCheck.reconcile(
+                storage.getStorageDir().getCurrentDir().toPath(), machine.durable());
         getLifeCycle().startAndTransition(this::startAfterDurable);
     }
 

@@ -47,8 +47,8 @@ final class Checkpoints implements AutoCloseable {
     private final StateMachine machine;
     private final Host host;
     private final Path directory;
-    private final KeptLog kept;
-    private final KeptLog keptWhenFull;
+    private final LogRetention kept;
+    private final LogRetention keptWhenFull;
     private final ExecutorService workers;
     private final long bytesBetween;
     private final AtomicBoolean isUnderWay = new AtomicBoolean();
@@ -67,9 +67,9 @@ final class Checkpoints implements AutoCloseable {
         this.machine = plan.machine();
         this.host = host;
         this.directory = plan.identity().currentDirectory();
-        this.kept = new KeptLog(plan.settings().keptBytes(), plan.settings().keptEntries());
+        this.kept = new LogRetention(plan.settings().keptBytes(), plan.settings().keptEntries());
         long little = plan.settings().diskReserveBytes() / KEPT_OF_RESERVE;
-        this.keptWhenFull = new KeptLog(Math.min(little, kept.bytes()), kept.entries());
+        this.keptWhenFull = new LogRetention(Math.min(little, kept.bytes()), kept.entries());
         this.workers = workers;
         this.bytesBetween = plan.settings().checkpointBytes();
     }
@@ -119,7 +119,7 @@ final class Checkpoints implements AutoCloseable {
         if (server == null) {
             throw new LogOperationException(Kind.FAILED, "this member is restarting");
         }
-        Requests.await(
+        AdminRequests.await(
                 () ->
                         server.server()
                                 .snapshotManagementAsync(
@@ -127,7 +127,7 @@ final class Checkpoints implements AutoCloseable {
                                                 server.client,
                                                 server.peerId,
                                                 server.groupId,
-                                                Requests.nextCall(),
+                                                AdminRequests.nextCall(),
                                                 TIMEOUT.toMillis(),
                                                 1)),
                 TIMEOUT);

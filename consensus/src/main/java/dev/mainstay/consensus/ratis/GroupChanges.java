@@ -152,7 +152,7 @@ final class GroupChanges {
 
     private static void ask(RatisServer server, @Nullable RaftPeerId to, Duration timeout)
             throws LogOperationException, InterruptedException {
-        Requests.await(
+        AdminRequests.await(
                 () ->
                         server.server()
                                 .transferLeadershipAsync(
@@ -160,7 +160,7 @@ final class GroupChanges {
                                                 server.client,
                                                 server.peerId,
                                                 server.groupId,
-                                                Requests.nextCall(),
+                                                AdminRequests.nextCall(),
                                                 to,
                                                 timeout.toMillis())),
                 timeout);

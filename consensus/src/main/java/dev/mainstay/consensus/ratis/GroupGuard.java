@@ -49,7 +49,7 @@ final class GroupGuard implements PeerRequests {
     private final PeerRequests ratis;
     private final RaftServer.Division division;
     private final MainstayRpc.Hooks hooks;
-    private final DeadLeader dead;
+    private final DeadLeaderDetector dead;
     private final Backlog backlog;
     private final ReplicaRole role;
     private final AppendOrder appends = new AppendOrder(this::appendInOrder);
@@ -64,7 +64,7 @@ final class GroupGuard implements PeerRequests {
             PeerRequests ratis,
             RaftServer.Division division,
             MainstayRpc.Hooks hooks,
-            DeadLeader dead) {
+            DeadLeaderDetector dead) {
         this.dead = dead;
         this.ratis = ratis;
         this.division = division;
@@ -134,7 +134,7 @@ final class GroupGuard implements PeerRequests {
 
     void hungUp(RaftPeerId member) {
         var _ =
-                OwnThread.start(() -> {
+                UninterruptibleTask.start(() -> {
                     if (dead.isDead(member)) {
                         hooks.leaderDied(RaftNames.memberId(member));
                     }

@@ -1,7 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.consensus.Offer;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +46,7 @@ final class GroupGuards implements PeerRequests {
     }
 
     private GroupGuard newGuard(RaftServer.Division division) {
-        var dead = new DeadLeader(division, absent::contains);
+        var dead = new DeadLeaderDetector(division, absent::contains);
         return new GroupGuard(PeerRequests.toRatis(server), division, hooks, dead);
     }
 
@@ -76,7 +76,7 @@ final class GroupGuards implements PeerRequests {
     }
 
     @Override
-    public void offered(Offer offer) {
+    public void offered(LeadershipOffer offer) {
         hooks.offered(offer);
     }
 
@@ -95,7 +95,7 @@ final class GroupGuards implements PeerRequests {
     @Override
     public void campaigning() {
         var _ =
-                OwnThread.start(() -> {
+                UninterruptibleTask.start(() -> {
                     hooks.voted();
                     return true;
                 });

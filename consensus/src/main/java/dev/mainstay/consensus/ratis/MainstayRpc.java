@@ -1,8 +1,8 @@
 package dev.mainstay.consensus.ratis;
 
-import dev.mainstay.consensus.Encryption;
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.consensus.Offer;
+import dev.mainstay.consensus.PeerEncryption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -27,7 +27,7 @@ public final class MainstayRpc implements RpcType {
     static final String PORT = "mainstay.port";
 
     /// Where this member listens.
-    record Port(InetSocketAddress address, Encryption encryption, RaftPort.Wires wires) {}
+    record Port(InetSocketAddress address, PeerEncryption encryption, RaftPort.Wires wires) {}
 
     /// What the transport needs of the member it serves.
     interface Hooks {
@@ -51,7 +51,7 @@ public final class MainstayRpc implements RpcType {
         void leaderDied(MemberId leader);
 
         /// The leader asks this member to stand for the next term.
-        void offered(Offer offer);
+        void offered(LeadershipOffer offer);
 
         /// See [PeerRequests#standsUnasked].
         default void standsUnasked() {}

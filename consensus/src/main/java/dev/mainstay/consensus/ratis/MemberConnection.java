@@ -1,6 +1,6 @@
 package dev.mainstay.consensus.ratis;
 
-import dev.mainstay.consensus.Encryption;
+import dev.mainstay.consensus.PeerEncryption;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -34,13 +34,13 @@ final class MemberConnection implements Closeable {
     private final WireFormat.Kind kind;
     private final RaftPeerId member;
     private final Supplier<String> address;
-    private final Encryption encryption;
+    private final PeerEncryption encryption;
 
     /// Closed by whoever no longer wants to wait.
     private final AtomicReference<@Nullable Socket> socket = new AtomicReference<>();
 
     /// What travels over the socket. Of the thread that asks.
-    private Encryption.@Nullable Line line;
+    private PeerEncryption.@Nullable Line line;
 
     private volatile boolean isClosed;
 
@@ -52,7 +52,7 @@ final class MemberConnection implements Closeable {
             WireFormat.Kind kind,
             RaftPeerId member,
             Supplier<String> address,
-            Encryption encryption) {
+            PeerEncryption encryption) {
         this.kind = kind;
         this.member = member;
         this.address = address;
@@ -103,7 +103,7 @@ final class MemberConnection implements Closeable {
         }
     }
 
-    private Encryption.Line connect() throws IOException {
+    private PeerEncryption.Line connect() throws IOException {
         var made = new Socket();
         socket.set(made);
         if (isClosed) {
@@ -120,7 +120,9 @@ final class MemberConnection implements Closeable {
 
     private static InetSocketAddress found(String address) throws IOException {
         var otherwise = address + " is not found";
-        var found = OwnThread.await(() -> socketAddress(address), CONNECT_MILLIS_MAX, otherwise);
+        var found =
+                UninterruptibleTask.await(
+                        () -> socketAddress(address), CONNECT_MILLIS_MAX, otherwise);
         if (found.isUnresolved()) {
             throw new IOException(otherwise);
         }

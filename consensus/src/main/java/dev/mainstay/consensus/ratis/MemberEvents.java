@@ -1,13 +1,13 @@
 package dev.mainstay.consensus.ratis;
 
-import dev.mainstay.consensus.Feeder;
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.ReadIndexRounds;
+import dev.mainstay.consensus.ReplicationThread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -61,13 +61,13 @@ final class MemberEvents
     private final Proposals proposals;
     private final ReadIndexRounds rounds;
     private final Checkpoints checkpoints;
-    private final Installs installs;
-    private final Removal removal;
+    private final CheckpointInstaller installs;
+    private final MemberRemoval removal;
     private final Host host;
-    private final KeptFile vote;
-    private final KeptFile configuration;
+    private final MetadataCopy vote;
+    private final MetadataCopy configuration;
     private final ConcurrentMap<MemberId, Follower> followers = new ConcurrentHashMap<>();
-    private final ConcurrentMap<MemberId, Feeder> feeders = new ConcurrentHashMap<>();
+    private final ConcurrentMap<MemberId, ReplicationThread> feeders = new ConcurrentHashMap<>();
     private final AtomicLong electionsWon = new AtomicLong();
     private final ExecutorService listenerThread =
             Executors.newSingleThreadExecutor(
@@ -80,7 +80,7 @@ final class MemberEvents
     private volatile long commitAwaitedNanos = System.nanoTime() - COMMIT_AWAITED_NANOS;
 
     /// Written by the port's threads, and by those of an election.
-    private volatile Offer offer = Offer.NONE;
+    private volatile LeadershipOffer offer = LeadershipOffer.NONE;
 
     private final AtomicLong committed = new AtomicLong(-1);
     private final AtomicBoolean isRemoved = new AtomicBoolean();
@@ -91,8 +91,8 @@ final class MemberEvents
             Proposals proposals,
             ReadIndexRounds rounds,
             Checkpoints checkpoints,
-            Installs installs,
-            Removal removal,
+            CheckpointInstaller installs,
+            MemberRemoval removal,
             Host host) {
         this.plan = plan;
         this.self = plan.identity().member();
@@ -103,8 +103,8 @@ final class MemberEvents
         this.installs = installs;
         this.removal = removal;
         this.host = host;
-        this.vote = KeptFile.vote(plan.identity());
-        this.configuration = KeptFile.configuration(plan.identity());
+        this.vote = MetadataCopy.vote(plan.identity());
+        this.configuration = MetadataCopy.configuration(plan.identity());
     }
 
     /// @param begun what Ratis takes for the last answer until there is one: an election timeout
@@ -181,7 +181,7 @@ final class MemberEvents
     private void makeVoteDurable() throws IOException {
         // Side by side: an election waits for both, and each waits for the disk.
         var synced =
-                OwnThread.start(() -> {
+                UninterruptibleTask.start(() -> {
                     plan.seams().disk().syncDirectory(current());
                     return true;
                 });
@@ -191,7 +191,7 @@ final class MemberEvents
             // There was no thread for it. That passes, and must not end this member.
             plan.seams().disk().syncDirectory(current());
         } else {
-            OwnThread.join(synced);
+            UninterruptibleTask.join(synced);
         }
     }
 
@@ -225,11 +225,11 @@ final class MemberEvents
     @Override
     public void feeding(FollowerInfo follower) {
         appending(follower);
-        feeders.put(RaftNames.memberId(follower.getId()), Feeder.here());
+        feeders.put(RaftNames.memberId(follower.getId()), ReplicationThread.here());
     }
 
     /// What sent, or sends, this member's log there.
-    @Nullable Feeder feeder(MemberId member) {
+    @Nullable ReplicationThread feeder(MemberId member) {
         return feeders.get(member);
     }
 
@@ -243,7 +243,7 @@ final class MemberEvents
     }
 
     @Override
-    public void offered(Offer offer) {
+    public void offered(LeadershipOffer offer) {
         this.offer = offer;
     }
 
@@ -251,12 +251,12 @@ final class MemberEvents
     @Override
     public void standsUnasked() {
         if (!offer.isPassedOn()) {
-            offer = Offer.NONE;
+            offer = LeadershipOffer.NONE;
         }
     }
 
     /// See [dev.mainstay.consensus.ReplicatedLog#offer].
-    Offer offer() {
+    LeadershipOffer offer() {
         return offer;
     }
 

@@ -127,7 +127,7 @@ final class MemberLists {
                         .setServersInNewConf(next)
                         .setListenersInNewConf(replicas)
                         .build();
-        Requests.await(
+        AdminRequests.await(
                 () ->
                         server.server()
                                 .setConfigurationAsync(
@@ -135,7 +135,7 @@ final class MemberLists {
                                                 server.client,
                                                 server.peerId,
                                                 server.groupId,
-                                                Requests.nextCall(),
+                                                AdminRequests.nextCall(),
                                                 arguments)),
                 timeout);
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.consensus.Offer;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -33,7 +33,7 @@ interface PeerRequests {
     default void termMayRise() {}
 
     /// The leader asks this member to stand for the next term.
-    default void offered(Offer offer) {}
+    default void offered(LeadershipOffer offer) {}
 
     /// This member asks whether it would be elected, which one that was told to stand does not.
     default void standsUnasked() {}

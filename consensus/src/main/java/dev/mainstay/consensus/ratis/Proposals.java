@@ -2,11 +2,11 @@ package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.GroupCommit;
-import dev.mainstay.consensus.Lost;
-import dev.mainstay.consensus.Lost.Reason;
-import dev.mainstay.consensus.Lost.Refused;
-import dev.mainstay.consensus.Lost.Unknown;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.consensus.ProposalFailure.Reason;
+import dev.mainstay.consensus.ProposalFailure.Refused;
+import dev.mainstay.consensus.ProposalFailure.Unknown;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -145,7 +145,7 @@ final class Proposals implements GroupCommit.Appender {
         proposal.fate.lost(lost(proposal.isAppended, cause));
     }
 
-    private Lost lost(boolean isAppended, @Nullable Throwable failure) {
+    private ProposalFailure lost(boolean isAppended, @Nullable Throwable failure) {
         var cause = failure instanceof CompletionException ? failure.getCause() : failure;
         var closing = refusals.reason(Footprint.FREES) == Reason.SHUTTING_DOWN;
         var reason =

@@ -1,8 +1,8 @@
 package dev.mainstay.consensus.ratis;
 
-import dev.mainstay.consensus.Complaints;
-import dev.mainstay.consensus.Encryption;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.consensus.ThrottledWarnings;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -96,22 +96,22 @@ final class RaftPort implements RaftServerRpc {
     private final PeerRequests requests;
     private final RpcType type;
     private final Wires wires;
-    private final Encryption encryption;
+    private final PeerEncryption encryption;
     private final ServerSocket port = new ServerSocket();
     private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
 
     /// Who has asked something over a connection.
     private final Map<Socket, MemberId> callers = new ConcurrentHashMap<>();
 
-    private final Crowd strangers = new Crowd(STRANGERS_MAX, this::end);
-    private final Crowd silent = new Crowd(SILENT_MAX, this::end);
-    private final Crowd sending = new Crowd(SENDING_MAX, this::end);
+    private final ConnectionLimit strangers = new ConnectionLimit(STRANGERS_MAX, this::end);
+    private final ConnectionLimit silent = new ConnectionLimit(SILENT_MAX, this::end);
+    private final ConnectionLimit sending = new ConnectionLimit(SENDING_MAX, this::end);
 
     /// Held while a large request is parsed: of many small entries it becomes thirty times as
     /// large.
     private final ReentrantLock parsing = new ReentrantLock();
 
-    private final Complaints complaints = new Complaints();
+    private final ThrottledWarnings complaints = new ThrottledWarnings();
 
     /// What is asked and not answered: the kind, and by whom.
     private final Set<String> underWay = ConcurrentHashMap.newKeySet();
@@ -335,10 +335,10 @@ final class RaftPort implements RaftServerRpc {
                 case RequestVoteRequestProto vote -> done(requests.vote(vote));
                 // It may take long, when the state is replaced.
                 case InstallSnapshotRequestProto install ->
-                        OwnThread.start(() -> requests.install(install));
+                        UninterruptibleTask.start(() -> requests.install(install));
                 case StartLeaderElectionRequestProto election -> {
                     requests.termMayRise();
-                    requests.offered(Stopgap.read(election));
+                    requests.offered(InterimLeader.read(election));
                     yield done(server.startLeaderElection(election));
                 }
                 default -> throw new IllegalArgumentException("nobody asks " + request);

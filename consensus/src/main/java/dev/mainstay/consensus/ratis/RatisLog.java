@@ -1,28 +1,28 @@
 package dev.mainstay.consensus.ratis;
 
 import dev.mainstay.consensus.CannotStartException;
-import dev.mainstay.consensus.Feeder;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.GroupCommit;
 import dev.mainstay.consensus.Identity;
-import dev.mainstay.consensus.Isolation;
+import dev.mainstay.consensus.IsolationDetector;
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.LogSettings;
-import dev.mainstay.consensus.Lost;
-import dev.mainstay.consensus.Lost.Reason;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.Peers;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReadIndexRounds;
 import dev.mainstay.consensus.ReplicatedLog;
+import dev.mainstay.consensus.ReplicationThread;
 import dev.mainstay.consensus.Role;
-import dev.mainstay.consensus.Standing;
 import dev.mainstay.consensus.StateMachine;
 import java.time.Duration;
 import java.util.Map;
@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
 
 /// One member of one group, on Apache Ratis. Any thread.
 ///
-/// Ratis' server may be closed and built anew during the life of this object (see [Installs]);
-/// `current` is the one that counts.
+/// Ratis' server may be closed and built anew during the life of this object (see
+/// [CheckpointInstaller]); `current` is the one that counts.
 public final class RatisLog implements ReplicatedLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisLog.class);
@@ -56,13 +56,13 @@ public final class RatisLog implements ReplicatedLog {
     private final GroupCommit groupCommit;
     private final ReadIndexRounds rounds;
     private final Checkpoints checkpoints;
-    private final Installs installs;
-    private final HealthWatch health;
+    private final CheckpointInstaller installs;
+    private final HealthMonitor health;
     private final GroupChanges changes;
-    private final Remedies remedies;
-    private final Stopgap stopgap;
+    private final HealthActions remedies;
+    private final InterimLeader stopgap;
     private final ElectionTimer elections;
-    private final Isolation isolation;
+    private final IsolationDetector isolation;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().name("log-timer").daemon().factory());
@@ -93,7 +93,7 @@ public final class RatisLog implements ReplicatedLog {
         var timeout = plan.settings().electionTimeout();
         var host = new Host();
         this.proposals = new Proposals(() -> current, this::refusing);
-        this.groupCommit = new GroupCommit("proposer", proposals, Seams::micros);
+        this.groupCommit = new GroupCommit("proposer", proposals, TestHooks::micros);
         this.rounds =
                 new ReadIndexRounds(
                         new ThisMember(self, () -> current),
@@ -102,20 +102,20 @@ public final class RatisLog implements ReplicatedLog {
                         timeout.compareTo(ROUND_TIMEOUT_MAX) < 0 ? timeout : ROUND_TIMEOUT_MAX);
         this.checkpoints = new Checkpoints(plan, host, workers);
         this.installs =
-                new Installs(
+                new CheckpointInstaller(
                         plan.settings().directory(), plan.machine(), peers, timeout, timer, host);
-        var removal = new Removal(plan.identity(), peers, listener, timeout.multipliedBy(5));
+        var removal = new MemberRemoval(plan.identity(), peers, listener, timeout.multipliedBy(5));
         this.events =
                 new MemberEvents(
                         plan, listener, proposals, rounds, checkpoints, installs, removal, host);
         this.changes = new GroupChanges(events, timeout, peers::fitness);
         this.elections = new ElectionTimer(() -> current, timer, workers, timeout);
         this.isolation =
-                new Isolation(events::silentMillis, peers::term, timeout, System::nanoTime);
-        this.stopgap = new Stopgap(events, peers::fitness, timeout);
-        this.remedies = new Remedies(plan, host, changes, checkpoints, workers);
+                new IsolationDetector(events::silentMillis, peers::term, timeout, System::nanoTime);
+        this.stopgap = new InterimLeader(events, peers::fitness, timeout);
+        this.remedies = new HealthActions(plan, host, changes, checkpoints, workers);
         this.health =
-                new HealthWatch(() -> current, plan.seams().disk(), plan.settings(), remedies);
+                new HealthMonitor(() -> current, plan.seams().disk(), plan.settings(), remedies);
     }
 
     /// Starts this member. On return it takes part in its group, or, if it joins one, waits to be
@@ -133,7 +133,7 @@ public final class RatisLog implements ReplicatedLog {
         // Ratis remembers it for the whole process: what failed before is no failure of this log.
         ExitUtils.clear();
         return start(
-                new RatisServer.Plan(settings, identity, machine, Seams.NONE), listener, peers);
+                new RatisServer.Plan(settings, identity, machine, TestHooks.NONE), listener, peers);
     }
 
     static RatisLog start(RatisServer.Plan plan, LogListener listener, Peers peers)
@@ -163,18 +163,19 @@ public final class RatisLog implements ReplicatedLog {
     // --- proposals and reads
 
     @Override
-    public void propose(byte[] command, Footprint footprint, Consumer<Lost> lost) {
+    public void propose(byte[] command, Footprint footprint, Consumer<ProposalFailure> lost) {
         groupCommit.propose(command, footprint, lost);
     }
 
     @Override
     public void proposeEarly(
-            byte[] command, Footprint footprint, Runnable placed, Consumer<Lost> lost) {
+            byte[] command, Footprint footprint, Runnable placed, Consumer<ProposalFailure> lost) {
         groupCommit.proposeEarly(command, footprint, placed, lost);
     }
 
     @Override
-    public void proposeIn(long term, byte[] command, Footprint footprint, Consumer<Lost> lost) {
+    public void proposeIn(
+            long term, byte[] command, Footprint footprint, Consumer<ProposalFailure> lost) {
         groupCommit.proposeIn(term, command, footprint, lost);
     }
 
@@ -219,7 +220,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
-    public Standing standing() {
+    public MemberStatus standing() {
         var server = current;
         if (server != null) {
             var standing = server.standing(events.committed());
@@ -246,7 +247,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
-    public Offer offer() {
+    public LeadershipOffer offer() {
         return events.offer();
     }
 
@@ -261,9 +262,9 @@ public final class RatisLog implements ReplicatedLog {
         return isolation.isCutOff();
     }
 
-    private Standing stopped() {
+    private MemberStatus stopped() {
         var durable = plan.machine().durable();
-        return new Standing(
+        return new MemberStatus(
                 self,
                 Role.STOPPED,
                 durable.term(),
@@ -294,7 +295,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     @Override
-    public @Nullable Feeder feeder(MemberId member) {
+    public @Nullable ReplicationThread feeder(MemberId member) {
         var server = current;
         boolean isLeader = server != null && server.division().getInfo().isLeader();
         return isLeader ? events.feeder(member) : null;
@@ -423,7 +424,8 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
-    private final class Host implements Installs.Host, Checkpoints.Host, MemberEvents.Host {
+    private final class Host
+            implements CheckpointInstaller.Host, Checkpoints.Host, MemberEvents.Host {
 
         @Override
         public @Nullable RatisServer current() {

@@ -5,9 +5,9 @@ import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogSettings;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Role;
-import dev.mainstay.consensus.Standing;
 import dev.mainstay.consensus.StateMachine;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -46,7 +46,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     private static final int ROUNDS = 5;
 
     /// Everything that a life is made from; the same for each life of a process.
-    record Plan(LogSettings settings, Identity identity, StateMachine machine, Seams seams) {
+    record Plan(LogSettings settings, Identity identity, StateMachine machine, TestHooks seams) {
 
         RaftGroupId groupId() {
             return RaftGroupId.valueOf(identity.groupUuid());
@@ -76,7 +76,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     /// Where the log ended when this life began.
     private final long firstEnd;
 
-    private final KeptFile vote;
+    private final MetadataCopy vote;
     private final Method candidacy;
 
     private RatisServer(Plan plan, RaftServer server, RaftServer.Division division) {
@@ -85,7 +85,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         this.self = plan.identity().member();
         this.server = server;
         this.division = division;
-        this.vote = KeptFile.vote(plan.identity());
+        this.vote = MetadataCopy.vote(plan.identity());
         this.candidacy = candidacy(division);
         this.firstEnd = lastIndex();
     }
@@ -128,7 +128,7 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
         ExitUtils.disableSystemExit();
         RaftServer server = null;
         try {
-            for (var file : KeptFile.all(plan.identity())) {
+            for (var file : MetadataCopy.all(plan.identity())) {
                 file.restore();
             }
             var adopted = AdoptedIndex.in(plan.settings().directory());
@@ -339,13 +339,13 @@ final class RatisServer implements ElectionTimer.Follower, AutoCloseable {
     }
 
     /// @param told what leaders said is committed
-    Standing standing(long told) {
+    MemberStatus standing(long told) {
         var info = division.getInfo();
         var log = division.getRaftLog();
         // The term is read before the life: an answer given while running is not that of a past
         // life, and never the 0 of a member that has not loaded its vote yet.
         long term = info.getCurrentTerm();
-        return new Standing(
+        return new MemberStatus(
                 self,
                 role(),
                 term,

@@ -10,7 +10,7 @@ import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Entry;
 import dev.mainstay.consensus.Footprint;
-import dev.mainstay.consensus.Lost;
+import dev.mainstay.consensus.ProposalFailure;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -137,7 +137,7 @@ class FailureTest {
         }
     }
 
-    private static class CountedDisk implements Seams.Disk {
+    private static class CountedDisk implements TestHooks.Disk {
 
         private final Queue<Path> synced = new ConcurrentLinkedQueue<>();
         // Those of before the permission to format was used up.
@@ -368,7 +368,8 @@ class FailureTest {
             disk.free.set(999L);
             Await.until("noticed", () -> isFull(leader));
             var lost = leader.propose("refused").get(60, TimeUnit.SECONDS);
-            assertThat(lost).isEqualTo(new Lost.Refused(Lost.Reason.DISK_FULL, null));
+            assertThat(lost)
+                    .isEqualTo(new ProposalFailure.Refused(ProposalFailure.Reason.DISK_FULL, null));
             Await.until("the log has its part", () -> leader.machine().spareSpace() == 749);
             disk.free.set(1_000L);
             Await.until("noticed", () -> !isFull(leader));
@@ -401,9 +402,9 @@ class FailureTest {
     }
 
     /// Done at once if it is refused.
-    private static CompletableFuture<Lost> lost(
+    private static CompletableFuture<ProposalFailure> lost(
             LocalGroup.Node leader, String command, Footprint footprint) {
-        var lost = new CompletableFuture<Lost>();
+        var lost = new CompletableFuture<ProposalFailure>();
         leader.log().propose(command.getBytes(UTF_8), footprint, lost::complete);
         return lost;
     }

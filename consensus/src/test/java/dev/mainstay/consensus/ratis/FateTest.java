@@ -7,10 +7,10 @@ import dev.mainstay.consensus.CountingMachine;
 import dev.mainstay.consensus.Entry;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.GroupCommit;
-import dev.mainstay.consensus.Lost;
-import dev.mainstay.consensus.Lost.Reason;
-import dev.mainstay.consensus.Lost.Refused;
-import dev.mainstay.consensus.Lost.Unknown;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.consensus.ProposalFailure.Reason;
+import dev.mainstay.consensus.ProposalFailure.Refused;
+import dev.mainstay.consensus.ProposalFailure.Unknown;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -39,7 +39,7 @@ class FateTest {
 
             var lost = follower.propose("y").get(60, TimeUnit.SECONDS);
 
-            assertThat(lost).isEqualTo(new Refused(Lost.Reason.NOT_LEADER, leader.id()));
+            assertThat(lost).isEqualTo(new Refused(ProposalFailure.Reason.NOT_LEADER, leader.id()));
         }
     }
 
@@ -128,14 +128,14 @@ class FateTest {
             var leader = group.awaitLeader();
             long term = leader.log().standing().term();
 
-            var tooLarge = new CompletableFuture<Lost>();
+            var tooLarge = new CompletableFuture<ProposalFailure>();
             leader.log()
                     .propose(
                             new byte[GroupCommit.COMMAND_BYTES_MAX + 1],
                             Footprint.GROWS,
                             tooLarge::complete);
             assertThat(tooLarge).isCompletedWithValue(new Refused(Reason.TOO_LARGE, null));
-            var largest = new CompletableFuture<Lost>();
+            var largest = new CompletableFuture<ProposalFailure>();
             leader.log()
                     .propose(
                             new byte[GroupCommit.COMMAND_BYTES_MAX],
@@ -153,7 +153,7 @@ class FateTest {
         try (var group = LocalGroup.started(root, 1)) {
             var leader = group.awaitLeader();
             long term = leader.log().standing().term();
-            var lost = new CompletableFuture<Lost>();
+            var lost = new CompletableFuture<ProposalFailure>();
 
             leader.log().proposeIn(term + 1, new byte[1], Footprint.DELETES, lost::complete);
 
@@ -173,7 +173,7 @@ class FateTest {
         try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm);
                 var threads = Executors.newFixedThreadPool(64)) {
             var leader = group.awaitLeader();
-            Set<Lost> lost = ConcurrentHashMap.newKeySet();
+            Set<ProposalFailure> lost = ConcurrentHashMap.newKeySet();
             for (int proposer = 0; proposer < 64; proposer++) {
                 int number = proposer;
                 threads.execute(() -> {

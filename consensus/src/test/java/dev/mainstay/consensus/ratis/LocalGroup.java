@@ -4,7 +4,6 @@ import dev.mainstay.consensus.Await;
 import dev.mainstay.consensus.Bootstrap;
 import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.CountingMachine;
-import dev.mainstay.consensus.Encryption;
 import dev.mainstay.consensus.Firewall;
 import dev.mainstay.consensus.Footprint;
 import dev.mainstay.consensus.Identity;
@@ -12,10 +11,11 @@ import dev.mainstay.consensus.LocalPeers;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogPosition;
 import dev.mainstay.consensus.LogSettings;
-import dev.mainstay.consensus.Lost;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.PeerEncryption;
 import dev.mainstay.consensus.Peers;
+import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.StateMachine;
 import java.io.IOException;
@@ -65,7 +65,7 @@ public final class LocalGroup implements AutoCloseable {
         long keptBytes = 0;
         long checkpointBytes = 64 << 20;
         long diskReserveBytes = 0;
-        Supplier<Seams.Disk> disks = Seams.NONE::disk;
+        Supplier<TestHooks.Disk> disks = TestHooks.NONE::disk;
         Machines machines = CountingMachine::new;
         @Nullable Crews crews;
 
@@ -109,11 +109,11 @@ public final class LocalGroup implements AutoCloseable {
     }
 
     /// A disk that has as much space as the test says.
-    private record TestDisk(LongSupplier free) implements Seams.Disk {
+    private record TestDisk(LongSupplier free) implements TestHooks.Disk {
 
         @Override
         public void syncDirectory(Path directory) throws IOException {
-            Seams.NONE.disk().syncDirectory(directory);
+            TestHooks.NONE.disk().syncDirectory(directory);
         }
 
         @Override
@@ -343,11 +343,11 @@ public final class LocalGroup implements AutoCloseable {
                     Long.MAX_VALUE,
                     options.checkpointBytes,
                     options.diskReserveBytes,
-                    Encryption.NONE);
+                    PeerEncryption.NONE);
         }
 
-        Seams seams() {
-            return new Seams(
+        TestHooks seams() {
+            return new TestHooks(
                     options.properties,
                     new WireCutter(id(), firewall, installRequests, options.beforePort),
                     options.disks.get());
@@ -416,9 +416,9 @@ public final class LocalGroup implements AutoCloseable {
             return position;
         }
 
-        /// Proposes; the future hears [Lost], or stays silent when it is applied.
-        public CompletableFuture<Lost> propose(String command) {
-            var lost = new CompletableFuture<Lost>();
+        /// Proposes; the future hears [ProposalFailure], or stays silent when it is applied.
+        public CompletableFuture<ProposalFailure> propose(String command) {
+            var lost = new CompletableFuture<ProposalFailure>();
             log().propose(
                             command.getBytes(StandardCharsets.UTF_8),
                             Footprint.GROWS,

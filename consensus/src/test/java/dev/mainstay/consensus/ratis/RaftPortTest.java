@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Named.named;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.mainstay.consensus.Await;
-import dev.mainstay.consensus.Encryption;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.PeerEncryption;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -71,7 +71,7 @@ class RaftPortTest {
                         server,
                         PeerRequests.toRatis(server),
                         new MainstayRpc(),
-                        new MainstayRpc.Port(address, Encryption.NONE, RaftPort.Wires.WHOLE));
+                        new MainstayRpc.Port(address, PeerEncryption.NONE, RaftPort.Wires.WHOLE));
         ports.add(port);
         port.start();
         return port;
@@ -93,7 +93,7 @@ class RaftPortTest {
         var address = "127.0.0.1:" + port.getInetSocketAddress().getPort();
         try (var connection =
                 new MemberConnection(
-                        WireFormat.Kind.ENTRIES, CALLED_ID, () -> address, Encryption.NONE)) {
+                        WireFormat.Kind.ENTRIES, CALLED_ID, () -> address, PeerEncryption.NONE)) {
             return connection
                     .ask(request(callId), AppendEntriesReplyProto.parser())
                     .getMatchIndex();
@@ -163,7 +163,7 @@ class RaftPortTest {
     }
 
     /// Takes everything at once, and delivers a piece every 110 ms.
-    private static final class SlowLine implements Encryption {
+    private static final class SlowLine implements PeerEncryption {
 
         @Override
         public Line toCalled(Socket connected, MemberId member, String host) throws IOException {
@@ -212,7 +212,7 @@ class RaftPortTest {
                         WireFormat.Kind.HEARTBEAT,
                         CALLED_ID,
                         () -> "127.0.0.1:" + at.getFirst().getInetSocketAddress().getPort(),
-                        Encryption.NONE)) {
+                        PeerEncryption.NONE)) {
             var answers = AppendEntriesReplyProto.parser();
             assertThat(connection.ask(request(1), answers).getMatchIndex()).isEqualTo(1);
             first.close();

@@ -1,8 +1,8 @@
 package dev.mainstay.consensus.ratis;
 
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.consensus.Offer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +50,7 @@ final class SlowFollower implements AutoCloseable {
                 public void leaderDied(MemberId leader) {}
 
                 @Override
-                public void offered(Offer offer) {}
+                public void offered(LeadershipOffer offer) {}
 
                 @Override
                 public boolean isCommitAwaited() {

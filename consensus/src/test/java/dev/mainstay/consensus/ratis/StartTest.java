@@ -105,7 +105,7 @@ class StartTest {
                             node.settings(),
                             Identity.claim(node.directory()),
                             new CountingMachine(root.resolve("second")),
-                            Seams.NONE);
+                            TestHooks.NONE);
 
             assertThatThrownBy(() -> RatisLog.start(second, new Heard(), nobody(node)))
                     .isInstanceOf(CannotStartException.class);

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ public final class Availability implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         Map<String, Tally> byFunction = new TreeMap<>();
         Map<String, Tally> byNode = new TreeMap<>();
         for (var op : history.ops()) {
@@ -96,7 +96,7 @@ public final class Availability implements Checker {
     }
 
     /// How long no fault had this node for a target.
-    private static long calmNanos(History history, String node) {
+    private static long calmNanos(RunHistory history, String node) {
         var events = history.events();
         var end = events.getLast().nanos();
         var calm = 0L;

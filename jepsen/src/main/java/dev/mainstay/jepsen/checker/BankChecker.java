@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.checker.Books.Transfer;
+import dev.mainstay.jepsen.checker.BankLedger.Transfer;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,14 +35,14 @@ public final class BankChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
         var transfers = new HashMap<Long, Op>();
         List<Op> reads = new ArrayList<>();
         List<Op> ledgers = new ArrayList<>();
         for (var op : history.ops()) {
             switch (op.function()) {
-                case "transfer" -> transfers.put(Tree.number(op.value(), 0), op);
+                case "transfer" -> transfers.put(EventValues.number(op.value(), 0), op);
                 case "read" -> reads.add(op);
                 case "ledger" -> ledgers.add(op);
                 default -> {}
@@ -73,7 +73,7 @@ public final class BankChecker implements Checker {
     }
 
     private void judgeStates(List<Op> reads, Iterable<Transfer> ledger, Findings findings) {
-        var books = new Books(ledger, accounts, opening, findings);
+        var books = new BankLedger(ledger, accounts, opening, findings);
         for (var read : reads) {
             var objection = books.objection(numbers(read.value(), 0), numbers(read.value(), 1));
             if (!objection.isEmpty()) {
@@ -88,7 +88,7 @@ public final class BankChecker implements Checker {
         Map<Long, Transfer> all = new TreeMap<>();
         for (var ledger : ledgers) {
             Map<Long, Transfer> here = new HashMap<>();
-            for (var row : Tree.list(ledger.value())) {
+            for (var row : EventValues.list(ledger.value())) {
                 var transfer = Transfer.of(row);
                 if (here.put(transfer.id(), transfer) != null) {
                     findings.add(
@@ -125,7 +125,7 @@ public final class BankChecker implements Checker {
     }
 
     private static long[] numbers(@Nullable Object tree, int place) {
-        return Tree.list(tree, place).stream().mapToLong(Tree::number).toArray();
+        return EventValues.list(tree, place).stream().mapToLong(EventValues::number).toArray();
     }
 
     /// Time goes forwards: for everybody who asks strictly, and for each client.
@@ -143,7 +143,7 @@ public final class BankChecker implements Checker {
             this.floor = new long[accounts];
         }
 
-        void judge(History history) {
+        void judge(RunHistory history) {
             for (var event : history.events()) {
                 if (event.process() == Event.NEMESIS) {
                     continue;

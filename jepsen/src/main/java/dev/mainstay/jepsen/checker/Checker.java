@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.RunHistory;
 
 /// A judge of one promise.
 public interface Checker {
@@ -9,5 +9,5 @@ public interface Checker {
     String name();
 
     /// @param history of one workload, with its faults if they matter
-    Verdict check(History history);
+    CheckerVerdict check(RunHistory history);
 }

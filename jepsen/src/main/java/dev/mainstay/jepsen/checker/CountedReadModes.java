@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.RunHistory;
 
 /// [ReadModesChecker] for calls whose answers have no revision. The writes count themselves, and
 /// each answer has that count as the fifth part of its value.
@@ -19,9 +19,9 @@ public final class CountedReadModes implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         return modes.check(
-                new History(history.events().stream().map(CountedReadModes::counted).toList()));
+                new RunHistory(history.events().stream().map(CountedReadModes::counted).toList()));
     }
 
     private static Event counted(Event event) {
@@ -37,6 +37,6 @@ public final class CountedReadModes implements Checker {
                 event.function(),
                 event.value(),
                 event.failure(),
-                event.about().at(Tree.number(event.value(), COUNT), 0));
+                event.about().at(EventValues.number(event.value(), COUNT), 0));
     }
 }

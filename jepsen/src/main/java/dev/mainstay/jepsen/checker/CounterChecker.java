@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,11 +33,12 @@ public final class CounterChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
         Map<Long, OneCounter> counters = new HashMap<>();
         for (var op : history.ops()) {
-            counters.computeIfAbsent(Tree.number(op.value(), 0), id -> new OneCounter(id, findings))
+            counters.computeIfAbsent(
+                            EventValues.number(op.value(), 0), id -> new OneCounter(id, findings))
                     .take(op);
         }
         findings.count("counters", counters.size());
@@ -59,7 +60,7 @@ public final class CounterChecker implements Checker {
         }
 
         long id() {
-            return Tree.number(add.value(), 1);
+            return EventValues.number(add.value(), 1);
         }
 
         /// What said first that it is in; null if nothing did.
@@ -81,7 +82,7 @@ public final class CounterChecker implements Checker {
 
         @Nullable Op firstWith(String state) {
             for (var outcome : outcomes) {
-                if (Tree.text(outcome.value(), 2).equals(state)) {
+                if (EventValues.text(outcome.value(), 2).equals(state)) {
                     return outcome;
                 }
             }
@@ -110,7 +111,7 @@ public final class CounterChecker implements Checker {
         void take(Op op) {
             findings.count(op.function(), 1);
             switch (op.function()) {
-                case "add" -> additions.put(Tree.number(op.value(), 1), new Addition(op));
+                case "add" -> additions.put(EventValues.number(op.value(), 1), new Addition(op));
                 case "read" -> keepOk(reads, op);
                 case "details" -> keepOk(details, op);
                 case "outcome", "repeat" -> keepOk(later, op);
@@ -126,7 +127,7 @@ public final class CounterChecker implements Checker {
 
         void check() {
             for (var op : later) {
-                var addition = additions.get(Tree.number(op.value(), 1));
+                var addition = additions.get(EventValues.number(op.value(), 1));
                 if (addition == null) {
                     throw new IllegalArgumentException("of no addition: " + op);
                 }
@@ -164,11 +165,16 @@ public final class CounterChecker implements Checker {
                         in);
             }
             for (var repeat : addition.repeats) {
-                checkRevision(addition, in, repeat, Tree.number(repeat.value(), 2), "double-apply");
+                checkRevision(
+                        addition,
+                        in,
+                        repeat,
+                        EventValues.number(repeat.value(), 2),
+                        "double-apply");
             }
             for (var outcome : addition.outcomes) {
-                if (Tree.text(outcome.value(), 2).equals(COMMITTED)) {
-                    var revision = Tree.number(outcome.value(), 3);
+                if (EventValues.text(outcome.value(), 2).equals(COMMITTED)) {
+                    var revision = EventValues.number(outcome.value(), 3);
                     checkRevision(addition, in, outcome, revision, "wrong-outcome");
                 }
             }
@@ -208,7 +214,7 @@ public final class CounterChecker implements Checker {
         }
 
         private void judge(Op read, long lower, long upper) {
-            var value = Tree.number(read.value(), 1);
+            var value = EventValues.number(read.value(), 1);
             if (lower == upper) {
                 findings.count("exact reads", 1);
             }
@@ -224,7 +230,7 @@ public final class CounterChecker implements Checker {
         /// A later read that has them all again shows that nothing was lost.
         private String lossOrStaleness(Op read, long lower) {
             for (var other : reads) {
-                if (other.begin() > read.end() && Tree.number(other.value(), 1) >= lower) {
+                if (other.begin() > read.end() && EventValues.number(other.value(), 1) >= lower) {
                     return "stale-read";
                 }
             }
@@ -233,8 +239,8 @@ public final class CounterChecker implements Checker {
 
         private void checkDetails(Op read) {
             Map<Long, Long> times = new HashMap<>();
-            for (var item : Tree.list(read.value(), 1)) {
-                times.put(Tree.number(item, 0), Tree.number(item, 1));
+            for (var item : EventValues.list(read.value(), 1)) {
+                times.put(EventValues.number(item, 0), EventValues.number(item, 1));
             }
             for (var addition : additions.values()) {
                 judge(read, addition, times.getOrDefault(addition.id(), 0L));

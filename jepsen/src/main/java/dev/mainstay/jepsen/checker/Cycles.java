@@ -27,11 +27,11 @@ final class Cycles {
     private static final int TRIES_MAX = 32;
     private static final long LOOKS_MAX = 50_000_000;
 
-    private static final int VERSIONS = Dependencies.WW | Dependencies.PASS;
-    private static final int INFORMATION = VERSIONS | Dependencies.WR;
-    private static final int ALL = INFORMATION | Dependencies.RW;
+    private static final int VERSIONS = DependencyGraph.WW | DependencyGraph.PASS;
+    private static final int INFORMATION = VERSIONS | DependencyGraph.WR;
+    private static final int ALL = INFORMATION | DependencyGraph.RW;
 
-    private final Dependencies graph;
+    private final DependencyGraph graph;
     private final Predicate<String> isForbidden;
     private final List<Cycle> found = new ArrayList<>();
     private final Map<String, Long> allowed = new TreeMap<>();
@@ -39,10 +39,10 @@ final class Cycles {
     private final BitSet told = new BitSet();
     private long looksLeft = LOOKS_MAX;
 
-    Cycles(Dependencies graph, Predicate<String> isForbidden) {
+    Cycles(DependencyGraph graph, Predicate<String> isForbidden) {
         this.graph = graph;
         this.isForbidden = isForbidden;
-        for (int order : new int[] {0, Dependencies.PROCESS, Dependencies.REALTIME}) {
+        for (int order : new int[] {0, DependencyGraph.PROCESS, DependencyGraph.REALTIME}) {
             look(VERSIONS | order, false);
             look(INFORMATION | order, false);
             look(ALL | order, true);
@@ -60,7 +60,7 @@ final class Cycles {
     }
 
     private void look(int kinds, boolean isSpaced) {
-        var knots = new Knots(graph, kinds, isSpaced);
+        var knots = new StronglyConnectedComponents(graph, kinds, isSpaced);
         for (var knot : knots.all()) {
             if (isTold(knot)) {
                 continue;
@@ -76,10 +76,10 @@ final class Cycles {
     }
 
     private static String suffix(int kinds) {
-        if ((kinds & Dependencies.REALTIME) != 0) {
+        if ((kinds & DependencyGraph.REALTIME) != 0) {
             return "-realtime";
         }
-        return (kinds & Dependencies.PROCESS) != 0 ? "-process" : "";
+        return (kinds & DependencyGraph.PROCESS) != 0 ? "-process" : "";
     }
 
     private boolean isTold(int[] knot) {
@@ -91,14 +91,15 @@ final class Cycles {
         return false;
     }
 
-    private List<Integer> plainest(Knots knots, int[] knot, int kinds, boolean isSpaced) {
+    private List<Integer> plainest(
+            StronglyConnectedComponents knots, int[] knot, int kinds, boolean isSpaced) {
         if (isSpaced) {
             var single = single(knots, knot, kinds);
             if (!single.isEmpty()) {
                 return single;
             }
         }
-        var edges = knots.edges(knot, Dependencies.RW);
+        var edges = knots.edges(knot, DependencyGraph.RW);
         if (edges.isEmpty()) {
             edges = knots.edges(knot, kinds);
         }
@@ -114,12 +115,12 @@ final class Cycles {
     }
 
     /// A cycle with one RW edge.
-    private List<Integer> single(Knots knots, int[] knot, int kinds) {
+    private List<Integer> single(StronglyConnectedComponents knots, int[] knot, int kinds) {
         List<Integer> shortest = List.of();
         int foundCount = 0;
-        for (int edge : knots.edges(knot, Dependencies.RW)) {
+        for (int edge : knots.edges(knot, DependencyGraph.RW)) {
             long before = knots.looked();
-            var cycle = knots.cycle(edge, kinds & ~Dependencies.RW);
+            var cycle = knots.cycle(edge, kinds & ~DependencyGraph.RW);
             looksLeft -= knots.looked() - before;
             if (!cycle.isEmpty() && (shortest.isEmpty() || cycle.size() < shortest.size())) {
                 shortest = cycle;
@@ -161,14 +162,14 @@ final class Cycles {
     private static List<Step> withoutDetours(List<Step> steps) {
         // Begins with another kind, so that no row of them goes around the end.
         int shift = 0;
-        while (steps.get(shift).kind() == Dependencies.REALTIME) {
+        while (steps.get(shift).kind() == DependencyGraph.REALTIME) {
             shift++;
         }
         List<Step> direct = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
             var step = steps.get((shift + i) % steps.size());
-            if (step.kind() == Dependencies.REALTIME
-                    && direct.getLast().kind() == Dependencies.REALTIME) {
+            if (step.kind() == DependencyGraph.REALTIME
+                    && direct.getLast().kind() == DependencyGraph.REALTIME) {
                 step = new Step(direct.removeLast().from(), step.to(), step.kind(), null);
             }
             direct.add(step);
@@ -183,14 +184,14 @@ final class Cycles {
         int last = steps.getLast().kind();
         for (var step : steps) {
             kinds |= step.kind();
-            if (step.kind() == Dependencies.RW) {
+            if (step.kind() == DependencyGraph.RW) {
                 rw++;
-                isSpaced &= last != Dependencies.RW;
+                isSpaced &= last != DependencyGraph.RW;
             }
             last = step.kind();
         }
         return switch (rw) {
-                    case 0 -> (kinds & Dependencies.WR) == 0 ? "G0" : "G1c";
+                    case 0 -> (kinds & DependencyGraph.WR) == 0 ? "G0" : "G1c";
                     case 1 -> "G-single";
                     default -> isSpaced ? "G-nonadjacent" : "G2-item";
                 }

@@ -52,8 +52,8 @@ final class Findings {
         return found.getOrDefault(name, 0L);
     }
 
-    Verdict verdict() {
+    CheckerVerdict verdict() {
         found.forEach((name, n) -> counts.put("found " + name, n));
-        return Verdict.of(checker, kept, counts);
+        return CheckerVerdict.of(checker, kept, counts);
     }
 }

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,7 +40,7 @@ public final class LeaseChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
         List<Op> terms = new ArrayList<>();
         Map<Long, OneLease> leases = new HashMap<>();
@@ -48,7 +48,8 @@ public final class LeaseChecker implements Checker {
             switch (op.function()) {
                 case "term" -> terms.add(op);
                 case "grant", "keepalive", "attach", "revoke", "look" ->
-                        leases.computeIfAbsent(Tree.number(op.value(), 0), _ -> new OneLease())
+                        leases.computeIfAbsent(
+                                        EventValues.number(op.value(), 0), _ -> new OneLease())
                                 .take(op);
                 default -> {
                     // A call on a lock.
@@ -56,14 +57,14 @@ public final class LeaseChecker implements Checker {
             }
         }
         terms.sort(Comparator.comparingLong(Op::end));
-        var steady = new Steady(terms);
+        var steady = new LeaderPeriods(terms);
         findings.count("leases", leases.size());
         findings.count("terms", steady.changes());
         leases.forEach((id, lease) -> judge(id, lease, steady, findings));
         return findings.verdict();
     }
 
-    private void judge(long id, OneLease lease, Steady steady, Findings findings) {
+    private void judge(long id, OneLease lease, LeaderPeriods steady, Findings findings) {
         for (var op : lease.observations) {
             if (lease.isGone(op)) {
                 findings.count("seen gone", 1);
@@ -95,7 +96,8 @@ public final class LeaseChecker implements Checker {
         }
     }
 
-    private void judgeAlive(long id, OneLease lease, Op op, Steady steady, Findings findings) {
+    private void judgeAlive(
+            long id, OneLease lease, Op op, LeaderPeriods steady, Findings findings) {
         var asked = op.invoke().nanos();
         var revoke = lease.revoke;
         if (revoke != null && revoke.isOk() && revoke.end() < op.begin()) {
@@ -154,7 +156,7 @@ public final class LeaseChecker implements Checker {
         }
 
         boolean isGone(Op op) {
-            return Tree.number(op.value(), 1) == 0;
+            return EventValues.number(op.value(), 1) == 0;
         }
 
         /// Whether what is looked for was certainly made before.
@@ -172,7 +174,7 @@ public final class LeaseChecker implements Checker {
             @Nullable Renewal best = null;
             for (var op : renewals) {
                 if (op.isOk()) {
-                    var ttl = Duration.ofSeconds(Tree.number(op.value(), 1)).toNanos();
+                    var ttl = Duration.ofSeconds(EventValues.number(op.value(), 1)).toNanos();
                     var until = op.invoke().nanos() + ttl;
                     best = best == null || until > best.until() ? new Renewal(op, until) : best;
                 }
@@ -196,7 +198,12 @@ public final class LeaseChecker implements Checker {
         long ttlNanos() {
             var ttl = 0L;
             for (var op : renewals) {
-                ttl = Math.max(ttl, Tree.isNull(op.value(), 1) ? 0 : Tree.number(op.value(), 1));
+                ttl =
+                        Math.max(
+                                ttl,
+                                EventValues.isNull(op.value(), 1)
+                                        ? 0
+                                        : EventValues.number(op.value(), 1));
             }
             return Duration.ofSeconds(ttl).toNanos();
         }

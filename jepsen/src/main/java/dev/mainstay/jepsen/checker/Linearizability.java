@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.checker.Model.Call;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,22 +43,27 @@ public final class Linearizability implements Checker {
         return "linearizable";
     }
 
-    private record Part(Object name, List<Call> calls, Search.Result result) {}
+    private record Part(Object name, List<Call> calls, LinearizationSearch.Result result) {}
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var parts = judge(split(history.ops()));
 
         var impossible =
-                parts.stream().filter(p -> p.result() == Search.Result.IMPOSSIBLE).toList();
-        var overdue = parts.stream().filter(p -> p.result() == Search.Result.OVERDUE).toList();
+                parts.stream()
+                        .filter(p -> p.result() == LinearizationSearch.Result.IMPOSSIBLE)
+                        .toList();
+        var overdue =
+                parts.stream()
+                        .filter(p -> p.result() == LinearizationSearch.Result.OVERDUE)
+                        .toList();
         var counts = counts(parts, impossible, overdue);
         if (impossible.isEmpty() && !overdue.isEmpty()) {
             var why = "undecided after " + atMost.toSeconds() + " s: " + names(overdue);
-            return Verdict.unknown(name(), why, counts);
+            return CheckerVerdict.unknown(name(), why, counts);
         }
         var anomalies = impossible.stream().limit(SHOWN_MAX).map(this::anomaly).toList();
-        return Verdict.of(name(), anomalies, counts);
+        return CheckerVerdict.of(name(), anomalies, counts);
     }
 
     private Map<Object, List<Call>> split(List<Op> ops) {
@@ -91,7 +96,8 @@ public final class Linearizability implements Checker {
     }
 
     private Part judge(Object part, List<Call> calls, long deadline) {
-        return new Part(part, calls, new Search(calls, model.initial(), deadline).run());
+        return new Part(
+                part, calls, new LinearizationSearch(calls, model.initial(), deadline).run());
     }
 
     private static Map<String, Long> counts(
@@ -129,7 +135,7 @@ public final class Linearizability implements Checker {
             lines.add(line(call));
         }
         var deadline = System.nanoTime() + Duration.ofSeconds(1).toNanos();
-        var search = new Search(calls, model.initial(), deadline).keepingLongest();
+        var search = new LinearizationSearch(calls, model.initial(), deadline).keepingLongest();
         var _ = search.run();
         var longest = search.longest().stream().map(model::tell).toList();
         lines.add("the longest order that fits: " + (longest.isEmpty() ? "none" : longest));

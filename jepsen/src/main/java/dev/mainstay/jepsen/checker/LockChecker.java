@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,7 +23,7 @@ public final class LockChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
         Map<Long, List<Op>> byLock = new HashMap<>();
         for (var op : history.ops()) {
@@ -34,7 +34,8 @@ public final class LockChecker implements Checker {
                     };
             if (isOfLock && op.isOk()) {
                 findings.count(op.function(), 1);
-                byLock.computeIfAbsent(Tree.number(op.value(), 0), _ -> new ArrayList<>()).add(op);
+                byLock.computeIfAbsent(EventValues.number(op.value(), 0), _ -> new ArrayList<>())
+                        .add(op);
             }
         }
         for (var ops : byLock.values()) {
@@ -50,7 +51,7 @@ public final class LockChecker implements Checker {
     }
 
     private static long token(Op op) {
-        return Tree.number(op.value(), 1);
+        return EventValues.number(op.value(), 1);
     }
 
     /// One that asks after another was given its token gets a greater one.

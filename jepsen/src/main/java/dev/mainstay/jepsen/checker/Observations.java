@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.checker.Chain.Sight;
+import dev.mainstay.jepsen.checker.VersionOrder.Sight;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,11 +47,13 @@ final class Observations {
     private void tell(String name, List<Txn> members, String why) {
         var lines = new ArrayList<String>();
         lines.add(why);
-        members.forEach(txn -> lines.add(Proof.describe(txn)));
-        found.accept(name, new Anomaly(name, Proof.events(members), String.join("\n", lines)));
+        members.forEach(txn -> lines.add(CycleExplanation.describe(txn)));
+        found.accept(
+                name,
+                new Anomaly(name, CycleExplanation.events(members), String.join("\n", lines)));
     }
 
-    private void elements(Chain chain, Sight sight) {
+    private void elements(VersionOrder chain, Sight sight) {
         Set<Object> seen = new HashSet<>();
         for (var element : sight.read().elements()) {
             var writer = chain.writer(element);
@@ -75,7 +77,7 @@ final class Observations {
         }
     }
 
-    private void disagreement(Chain chain, Sight longest, Sight sight) {
+    private void disagreement(VersionOrder chain, Sight longest, Sight sight) {
         int place = 0;
         while (sight.read().elements().get(place).equals(chain.order().get(place))) {
             place++;

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,10 +42,10 @@ public final class ReadModesChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
-        var told = new Told(history);
-        var replay = new Replay(findings);
+        var told = new AcknowledgedRevisions(history);
+        var replay = new KeyHistory(findings);
         Map<String, Client> clients = new HashMap<>();
         var ops = history.ops();
         ops.forEach(replay::learn);
@@ -60,7 +60,8 @@ public final class ReadModesChecker implements Checker {
                 continue;
             }
             var client =
-                    clients.computeIfAbsent(Tree.text(op.value(), 0), _ -> new Client(findings));
+                    clients.computeIfAbsent(
+                            EventValues.text(op.value(), 0), _ -> new Client(findings));
             if (op.function().equals("read")) {
                 findings.count(op.about().mode() + " reads", 1);
                 judge(op, told, client, findings);
@@ -96,7 +97,8 @@ public final class ReadModesChecker implements Checker {
         });
     }
 
-    private static void judge(Op read, Told told, Client client, Findings findings) {
+    private static void judge(
+            Op read, AcknowledgedRevisions told, Client client, Findings findings) {
         var mode = read.about().mode();
         var begun = read.invoke().nanos();
         if (mode.equals("strict")) {
@@ -123,10 +125,11 @@ public final class ReadModesChecker implements Checker {
     }
 
     private static long staleness(Op read) {
-        return Tree.number(read.value(), 2);
+        return EventValues.number(read.value(), 2);
     }
 
-    private static void atLeast(Op read, Told.Revision floor, String breach, Findings findings) {
+    private static void atLeast(
+            Op read, AcknowledgedRevisions.Revision floor, String breach, Findings findings) {
         if (read.about().revision() < floor.revision()) {
             findings.add(
                     breach,
@@ -154,7 +157,7 @@ public final class ReadModesChecker implements Checker {
         }
 
         void judge(Op read) {
-            var token = Tree.number(read.value(), 1);
+            var token = EventValues.number(read.value(), 1);
             if (read.about().revision() < token) {
                 findings.add(
                         "read-your-writes",
@@ -169,7 +172,7 @@ public final class ReadModesChecker implements Checker {
                         isWrite ? "read-your-writes" : "non-monotonic-read",
                         "client %s was told revision %d before, and now reads at %d"
                                 .formatted(
-                                        Tree.text(read.value(), 0),
+                                        EventValues.text(read.value(), 0),
                                         last.about().revision(),
                                         read.about().revision()),
                         last,
@@ -191,7 +194,7 @@ public final class ReadModesChecker implements Checker {
 
         private record Begun(Event invoke, @Nullable Shown newest) {}
 
-        void check(History history) {
+        void check(RunHistory history) {
             Map<String, Shown> newest = new HashMap<>();
             Map<Long, Begun> open = new HashMap<>();
             for (var event : history.events()) {

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.OpFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -129,7 +129,7 @@ public final class RegisterModel implements Model {
         var completion = op.completion();
         return completion != null
                 && completion.failure() != null
-                && completion.failure().kind() == Failure.Kind.PRECONDITION;
+                && completion.failure().kind() == OpFailure.Kind.PRECONDITION;
     }
 
     private static Object element(@Nullable Object value, int index) {

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +29,7 @@ final class Restarts {
 
     private final List<Op> faults;
 
-    Restarts(History history) {
+    Restarts(RunHistory history) {
         faults = history.faults().stream().filter(fault -> !isSurvived(fault.function())).toList();
     }
 

@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class RevisionFloor implements Checker {
     private record Begun(Event invoke, Floor floor) {}
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var pass = new Pass();
         history.events().forEach(pass);
         return pass.verdict();
@@ -61,7 +61,7 @@ public final class RevisionFloor implements Checker {
             }
         }
 
-        public Verdict verdict() {
+        public CheckerVerdict verdict() {
             return findings.verdict();
         }
     }

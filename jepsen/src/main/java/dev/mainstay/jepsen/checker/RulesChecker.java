@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,14 +28,14 @@ public final class RulesChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
         Map<Long, Op> takes = new HashMap<>();
         List<Op> ends = new ArrayList<>();
         for (var op : history.ops()) {
             findings.count(op.function(), 1);
             switch (op.function()) {
-                case "take" -> takes.put(Tree.number(op.value(), 1), op);
+                case "take" -> takes.put(EventValues.number(op.value(), 1), op);
                 case "look" -> judgeLook(op, findings);
                 case "names" -> ends.add(op);
                 default -> {}
@@ -53,16 +53,16 @@ public final class RulesChecker implements Checker {
         if (!look.isOk()) {
             return;
         }
-        if (Tree.number(look.value(), 0) != 0) {
+        if (EventValues.number(look.value(), 0) != 0) {
             findings.add("duplicate-name", "a unique key is there twice", look);
         }
-        if (Tree.number(look.value(), 1) != 0) {
+        if (EventValues.number(look.value(), 1) != 0) {
             findings.add("repeated-number", "a sequence gave a number twice", look);
         }
-        if (Tree.number(look.value(), 2) != 0) {
+        if (EventValues.number(look.value(), 2) != 0) {
             findings.add("orphan", "a row refers to one that is not there", look);
         }
-        if (Tree.number(look.value(), 3) == 0) {
+        if (EventValues.number(look.value(), 3) == 0) {
             findings.add("write-skew", "nobody is on duty", look);
         }
     }
@@ -73,11 +73,11 @@ public final class RulesChecker implements Checker {
         Map<Long, Op> numbers = new HashMap<>();
         for (var take : takes) {
             if (take.isOk()) {
-                var other = names.put(Tree.number(take.value(), 0), take);
+                var other = names.put(EventValues.number(take.value(), 0), take);
                 if (other != null) {
                     findings.add("duplicate-name", "two were told that they have it", other, take);
                 }
-                other = numbers.put(Tree.number(take.value(), 2), take);
+                other = numbers.put(EventValues.number(take.value(), 2), take);
                 if (other != null) {
                     findings.add("repeated-number", "two were told the same", other, take);
                 }
@@ -87,8 +87,8 @@ public final class RulesChecker implements Checker {
 
     private static void judgeEnd(Op end, Map<Long, Op> takes, Findings findings) {
         var owners = new HashSet<Long>();
-        for (var row : Tree.list(end.value())) {
-            long owner = Tree.number(row, 1);
+        for (var row : EventValues.list(end.value())) {
+            long owner = EventValues.number(row, 1);
             owners.add(owner);
             var take = takes.get(owner);
             if (take == null || take.type() == Event.Type.FAIL) {

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,11 +25,12 @@ public final class SetChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         var findings = new Findings(name());
         Map<Long, List<Op>> bySet = new HashMap<>();
         for (var op : history.ops()) {
-            bySet.computeIfAbsent(Tree.number(op.value(), 0), _ -> new ArrayList<>()).add(op);
+            bySet.computeIfAbsent(EventValues.number(op.value(), 0), _ -> new ArrayList<>())
+                    .add(op);
         }
         findings.count("sets", bySet.size());
         for (var ops : bySet.values()) {
@@ -48,7 +49,7 @@ public final class SetChecker implements Checker {
             this.findings = findings;
             for (var op : ops) {
                 if (op.function().equals("add")) {
-                    elements.put(Tree.number(op.value(), 1), new Element(op));
+                    elements.put(EventValues.number(op.value(), 1), new Element(op));
                 } else if (op.isOk()) {
                     reads.add(new Read(op, new HashSet<>()));
                 }
@@ -66,9 +67,9 @@ public final class SetChecker implements Checker {
         }
 
         private void take(Read read) {
-            for (var item : Tree.list(read.op().value(), 1)) {
-                var element = elements.get(Tree.number(item));
-                if (!read.seen().add(Tree.number(item))) {
+            for (var item : EventValues.list(read.op().value(), 1)) {
+                var element = elements.get(EventValues.number(item));
+                if (!read.seen().add(EventValues.number(item))) {
                     findings.add("duplicate", item + " is twice in one read", read.op());
                 } else if (element == null) {
                     findings.add("phantom", "nobody added " + item, read.op());
@@ -140,7 +141,7 @@ public final class SetChecker implements Checker {
         }
 
         long id() {
-            return Tree.number(add.value(), 1);
+            return EventValues.number(add.value(), 1);
         }
 
         void seenBy(Op read) {

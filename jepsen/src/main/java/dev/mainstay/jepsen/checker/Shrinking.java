@@ -118,6 +118,7 @@ final class Shrinking {
 
     private boolean isImpossible(List<Call> some) {
         var deadline = System.nanoTime() + PER_SEARCH.toNanos();
-        return new Search(some, model.initial(), deadline).run() == Search.Result.IMPOSSIBLE;
+        return new LinearizationSearch(some, model.initial(), deadline).run()
+                == LinearizationSearch.Result.IMPOSSIBLE;
     }
 }

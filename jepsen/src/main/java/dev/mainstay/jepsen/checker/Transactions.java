@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -14,18 +14,18 @@ import java.util.Objects;
 ///   an append: then all of it happened
 /// @param flaws why nothing can be told; empty if all is well
 record Transactions(
-        List<Txn> all, Map<Object, Chain> chains, BitSet committed, List<String> flaws) {
+        List<Txn> all, Map<Object, VersionOrder> chains, BitSet committed, List<String> flaws) {
 
-    static Transactions of(History history) {
+    static Transactions of(RunHistory history) {
         List<Txn> all = new ArrayList<>();
         for (var op : history.ops()) {
             all.add(Txn.of(all.size(), op));
         }
-        Map<Object, Chain> chains = new LinkedHashMap<>();
+        Map<Object, VersionOrder> chains = new LinkedHashMap<>();
         List<String> flaws = new ArrayList<>();
         for (var txn : all) {
             for (var micro : txn.micros()) {
-                var chain = chains.computeIfAbsent(micro.key(), Chain::new);
+                var chain = chains.computeIfAbsent(micro.key(), VersionOrder::new);
                 switch (micro) {
                     case Txn.Append(var key, var element) -> {
                         if (!chain.append(txn, element)) {
@@ -42,7 +42,7 @@ record Transactions(
         return new Transactions(all, chains, committed, flaws);
     }
 
-    private static void compare(List<Txn> all, Map<Object, Chain> chains) {
+    private static void compare(List<Txn> all, Map<Object, VersionOrder> chains) {
         for (var txn : all) {
             for (var read : txn.reads()) {
                 Objects.requireNonNull(chains.get(read.key())).compare(txn, read);
@@ -50,7 +50,7 @@ record Transactions(
         }
     }
 
-    private static BitSet committed(List<Txn> all, Map<Object, Chain> chains) {
+    private static BitSet committed(List<Txn> all, Map<Object, VersionOrder> chains) {
         var committed = new BitSet();
         for (var txn : all) {
             if (txn.isOk() || (!txn.isAborted() && wasSeen(txn, chains))) {
@@ -60,7 +60,7 @@ record Transactions(
         return committed;
     }
 
-    private static boolean wasSeen(Txn txn, Map<Object, Chain> chains) {
+    private static boolean wasSeen(Txn txn, Map<Object, VersionOrder> chains) {
         for (var append : txn.appends()) {
             var chain = Objects.requireNonNull(chains.get(append.key()));
             if (chain.observed().contains(append.element())) {
@@ -70,7 +70,7 @@ record Transactions(
         return false;
     }
 
-    Chain chain(Object key) {
+    VersionOrder chain(Object key) {
         return Objects.requireNonNull(chains.get(key));
     }
 

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.checker.WatchTruth.Change;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class WatchChecker implements Checker {
     }
 
     @Override
-    public Verdict check(History history) {
+    public CheckerVerdict check(RunHistory history) {
         return new Run(history.ops(), othersCompact).check();
     }
 
@@ -88,8 +88,8 @@ public final class WatchChecker implements Checker {
 
         Segment(Op open) {
             this.open = open;
-            var asked = Tree.number(open.value(), 1);
-            start = asked == 0 ? Tree.number(open.value(), 2) + 1 : asked;
+            var asked = EventValues.number(open.value(), 1);
+            start = asked == 0 ? EventValues.number(open.value(), 2) + 1 : asked;
             upTo = start - 1;
         }
     }
@@ -110,7 +110,7 @@ public final class WatchChecker implements Checker {
             this.othersCompact = othersCompact;
         }
 
-        Verdict check() {
+        CheckerVerdict check() {
             for (var op : ops) {
                 var isWrite = op.function().equals("write") || op.function().equals("marker");
                 if (isWrite) {
@@ -133,7 +133,7 @@ public final class WatchChecker implements Checker {
         private void take(Op op) {
             if (op.function().equals("compact")) {
                 // From its beginning on, whatever came of it.
-                compacted = Math.max(compacted, Tree.number(op.value(), 0));
+                compacted = Math.max(compacted, EventValues.number(op.value(), 0));
                 return;
             }
             if (!op.isOk()) {
@@ -143,7 +143,7 @@ public final class WatchChecker implements Checker {
                 case "open" -> {
                     var segment = new Segment(op);
                     segments.add(segment);
-                    current.put(Tree.text(op.value(), 0), segment);
+                    current.put(EventValues.text(op.value(), 0), segment);
                 }
                 case "events" -> takeEvents(segmentOf(op), op);
                 case "progress" -> takeProgress(segmentOf(op), op);
@@ -155,7 +155,7 @@ public final class WatchChecker implements Checker {
         }
 
         private Segment segmentOf(Op op) {
-            var segment = current.get(Tree.text(op.value(), 0));
+            var segment = current.get(EventValues.text(op.value(), 0));
             if (segment == null) {
                 throw new IllegalArgumentException("of no open watch: " + op);
             }
@@ -163,8 +163,8 @@ public final class WatchChecker implements Checker {
         }
 
         private void takeEvents(Segment segment, Op op) {
-            for (var answer : Tree.list(op.value(), 1)) {
-                for (var item : Tree.list(answer)) {
+            for (var answer : EventValues.list(op.value(), 1)) {
+                for (var item : EventValues.list(answer)) {
                     takeBatch(segment, batch(item, op));
                 }
             }
@@ -172,16 +172,16 @@ public final class WatchChecker implements Checker {
 
         private static Batch batch(@Nullable Object item, Op op) {
             var events = new ArrayList<Seen>();
-            for (var event : Tree.list(item, 1)) {
+            for (var event : EventValues.list(item, 1)) {
                 events.add(
                         new Seen(
-                                Tree.text(event, 1),
-                                Tree.number(event, 2),
-                                Tree.number(event, 3),
-                                Tree.number(event, 4),
-                                Tree.number(event, 5)));
+                                EventValues.text(event, 1),
+                                EventValues.number(event, 2),
+                                EventValues.number(event, 3),
+                                EventValues.number(event, 4),
+                                EventValues.number(event, 5)));
             }
-            return new Batch(Tree.number(item, 0), List.copyOf(events), op);
+            return new Batch(EventValues.number(item, 0), List.copyOf(events), op);
         }
 
         private void takeBatch(Segment segment, Batch batch) {
@@ -222,13 +222,14 @@ public final class WatchChecker implements Checker {
             findings.add(
                     name,
                     "watcher %s was shown revision %d %s"
-                            .formatted(Tree.text(batch.op().value(), 0), batch.revision(), how),
+                            .formatted(
+                                    EventValues.text(batch.op().value(), 0), batch.revision(), how),
                     segment.open,
                     batch.op());
         }
 
         private static void takeProgress(Segment segment, Op op) {
-            var revision = Tree.number(op.value(), 1);
+            var revision = EventValues.number(op.value(), 1);
             if (revision > segment.progress) {
                 segment.progress = revision;
                 segment.progressOp = op;
@@ -239,19 +240,19 @@ public final class WatchChecker implements Checker {
         /// The compacted revision must have been asked for, unless somebody else may have asked.
         private void takeCompacted(Op op) {
             findings.count("compacted watches", 1);
-            if (!othersCompact && Tree.number(op.value(), 1) > compacted) {
+            if (!othersCompact && EventValues.number(op.value(), 1) > compacted) {
                 findings.add(
                         "false-compaction",
                         "a watch ended as compacted at %d; at most %d was asked for"
-                                .formatted(Tree.number(op.value(), 1), compacted),
+                                .formatted(EventValues.number(op.value(), 1), compacted),
                         op);
             }
-            var segment = current.get(Tree.text(op.value(), 0));
-            if (segment != null && segment.upTo + 1 >= Tree.number(op.value(), 1)) {
+            var segment = current.get(EventValues.text(op.value(), 0));
+            if (segment != null && segment.upTo + 1 >= EventValues.number(op.value(), 1)) {
                 findings.add(
                         "false-compaction",
                         "a watch ended as compacted at %d, and had all up to %d"
-                                .formatted(Tree.number(op.value(), 1), segment.upTo),
+                                .formatted(EventValues.number(op.value(), 1), segment.upTo),
                         segment.open,
                         op);
             }
@@ -270,7 +271,7 @@ public final class WatchChecker implements Checker {
                             "missed-event",
                             "watcher %s, from %d to %d, never saw revision %d: %s"
                                     .formatted(
-                                            Tree.text(segment.open.value(), 0),
+                                            EventValues.text(segment.open.value(), 0),
                                             segment.start,
                                             segment.upTo,
                                             entry.getKey(),
@@ -284,7 +285,7 @@ public final class WatchChecker implements Checker {
         private void checkOpened() {
             var known = new TreeSet<>(current.keySet());
             for (var op : ops) {
-                if (op.function().equals("open") && known.add(Tree.text(op.value(), 0))) {
+                if (op.function().equals("open") && known.add(EventValues.text(op.value(), 0))) {
                     findings.add("watch-stuck", "a watcher that no node ever let watch", op);
                 }
             }

@@ -52,8 +52,8 @@ final class WatchTruth {
         Set<String> keys = new TreeSet<>(unknownDeletes.keySet());
         for (var put : putOf.entrySet()) {
             if (put.getValue().isUnknown() && !revisionOfValue.containsKey(put.getKey())) {
-                for (var item : Tree.list(put.getValue().value())) {
-                    keys.add(Tree.text(item, 1));
+                for (var item : EventValues.list(put.getValue().value())) {
+                    keys.add(EventValues.text(item, 1));
                 }
             }
         }
@@ -65,14 +65,14 @@ final class WatchTruth {
         findings.count("writes", 1);
         Set<Change> changes = new TreeSet<>();
         var isSure = write.isOk();
-        for (var item : Tree.list(write.value())) {
-            var key = Tree.text(item, 1);
-            if (Tree.text(item, 0).equals("put")) {
-                var value = Tree.number(item, 2);
+        for (var item : EventValues.list(write.value())) {
+            var key = EventValues.text(item, 1);
+            if (EventValues.text(item, 0).equals("put")) {
+                var value = EventValues.number(item, 2);
                 putOf.put(value, write);
                 changes.add(new Change(key, value));
-            } else if (write.isOk() && !Tree.isNull(item, 2)) {
-                if (Tree.number(item, 2) > 0) {
+            } else if (write.isOk() && !EventValues.isNull(item, 2)) {
+                if (EventValues.number(item, 2) > 0) {
                     changes.add(new Change(key, 0));
                 }
             } else {

@@ -47,7 +47,7 @@ final class WatchVersions {
     void check(List<Op> ops) {
         for (var op : ops) {
             if (op.function().equals("compact")) {
-                compacted = Math.max(compacted, Tree.number(op.value(), 0));
+                compacted = Math.max(compacted, EventValues.number(op.value(), 0));
             } else if (op.isOk() && op.function().equals("events")) {
                 checkEvents(op);
             } else if (op.isOk() && op.function().equals("content")) {
@@ -57,46 +57,46 @@ final class WatchVersions {
     }
 
     private void checkEvents(Op op) {
-        for (var answer : Tree.list(op.value(), 1)) {
-            for (var batch : Tree.list(answer)) {
-                for (var event : Tree.list(batch, 1)) {
-                    checkEvent(Tree.number(batch, 0), event, op);
+        for (var answer : EventValues.list(op.value(), 1)) {
+            for (var batch : EventValues.list(answer)) {
+                for (var event : EventValues.list(batch, 1)) {
+                    checkEvent(EventValues.number(batch, 0), event, op);
                 }
             }
         }
     }
 
     private void checkEvent(long revision, @Nullable Object event, Op op) {
-        var ofKey = states.get(Tree.text(event, 1));
+        var ofKey = states.get(EventValues.text(event, 1));
         var now = ofKey == null ? null : ofKey.get(revision);
         // Another value than ours was named already.
-        if (ofKey == null || now == null || now.value() != Tree.number(event, 2)) {
+        if (ofKey == null || now == null || now.value() != EventValues.number(event, 2)) {
             return;
         }
         checkVersion(revision, event, now, op);
         var before = ofKey.lowerEntry(revision);
         var previous = before == null ? 0 : before.getValue().value();
-        var shown = Tree.number(event, 5);
+        var shown = EventValues.number(event, 5);
         var mayBeCompacted = shown == 0 && compacted >= revision;
         if (shown >= 0 && shown != previous && !mayBeCompacted) {
             findings.add(
                     "wrong-previous",
                     "%s changed at %d from %d, and is shown to have been %d"
-                            .formatted(Tree.text(event, 1), revision, previous, shown),
+                            .formatted(EventValues.text(event, 1), revision, previous, shown),
                     now.source(),
                     op);
         }
     }
 
     private void checkVersion(long revision, @Nullable Object event, State now, Op op) {
-        var create = Tree.number(event, 3);
-        var version = Tree.number(event, 4);
+        var create = EventValues.number(event, 3);
+        var version = EventValues.number(event, 4);
         if (now.value() != 0 && (create != now.create() || version != now.version())) {
             findings.add(
                     "wrong-version",
                     "%s at %d is version %d since %d, and is shown as version %d since %d"
                             .formatted(
-                                    Tree.text(event, 1),
+                                    EventValues.text(event, 1),
                                     revision,
                                     now.version(),
                                     now.create(),
@@ -110,9 +110,9 @@ final class WatchVersions {
     private void checkContent(Op op) {
         var revision = op.about().revision();
         Map<String, Object> rows = new HashMap<>();
-        for (var row : Tree.list(op.value(), 0)) {
+        for (var row : EventValues.list(op.value(), 0)) {
             if (row != null) {
-                rows.put(Tree.text(row, 0), row);
+                rows.put(EventValues.text(row, 0), row);
             }
         }
         for (var entry : states.entrySet()) {
@@ -140,9 +140,9 @@ final class WatchVersions {
         if (row == null || state.value() == 0) {
             return row == null && state.value() == 0;
         }
-        return Tree.number(row, 1) == state.value()
-                && Tree.number(row, 2) == state.create()
-                && Tree.number(row, 3) == modRevision
-                && Tree.number(row, 4) == state.version();
+        return EventValues.number(row, 1) == state.value()
+                && EventValues.number(row, 2) == state.create()
+                && EventValues.number(row, 3) == modRevision
+                && EventValues.number(row, 4) == state.version();
     }
 }

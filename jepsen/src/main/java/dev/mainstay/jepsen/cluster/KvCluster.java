@@ -55,9 +55,9 @@ public interface KvCluster extends AutoCloseable {
 
     /// The node that says of itself that it leads, if exactly one in the highest term does.
     default Optional<Integer> leader() {
-        var standings = new ArrayList<Optional<Standing>>();
+        var standings = new ArrayList<Optional<NodeStatus>>();
         for (var endpoint : endpoints()) {
-            standings.add(Standing.of(endpoint));
+            standings.add(NodeStatus.of(endpoint));
         }
         var best = Optional.<Integer>empty();
         var term = 0L;
@@ -96,7 +96,7 @@ public interface KvCluster extends AutoCloseable {
                 () -> standings().toString());
     }
 
-    private List<Optional<Standing>> standings() {
-        return endpoints().stream().map(Standing::of).toList();
+    private List<Optional<NodeStatus>> standings() {
+        return endpoints().stream().map(NodeStatus::of).toList();
     }
 }

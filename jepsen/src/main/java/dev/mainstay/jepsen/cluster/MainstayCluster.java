@@ -148,7 +148,7 @@ public final class MainstayCluster implements KvCluster {
     }
 
     /// Starts a killed node again; what the command said, whether or not the node came up.
-    public Command.Ran tryRestart(int node) throws IOException {
+    public ExternalCommand.Ran tryRestart(int node) throws IOException {
         return command("restart", Integer.toString(node)).ran();
     }
 
@@ -167,14 +167,14 @@ public final class MainstayCluster implements KvCluster {
                         "--endpoints",
                         endpoint(node),
                         file.toString());
-        new Answer(line, Command.run(line, COMMAND)).orThrow();
+        new Answer(line, ExternalCommand.run(line, COMMAND)).orThrow();
     }
 
     /// What `bin/mainstay status` prints: a title, and a line for each member.
     public List<String> status() throws IOException {
         var line =
                 List.of(program.toString(), "status", "--endpoints", String.join(",", endpoints()));
-        var answer = new Answer(line, Command.run(line, COMMAND));
+        var answer = new Answer(line, ExternalCommand.run(line, COMMAND));
         // A cluster with a member down answers with 3.
         if (answer.ran().exit() != 3) {
             answer.orThrow();
@@ -275,10 +275,10 @@ public final class MainstayCluster implements KvCluster {
         var line = new ArrayList<>(List.of(program.toString(), "cluster", verb));
         line.addAll(Arrays.asList(arguments));
         line.addAll(List.of("--dir", home.toString()));
-        return new Answer(line, Command.run(line, environment, "", COMMAND));
+        return new Answer(line, ExternalCommand.run(line, environment, "", COMMAND));
     }
 
-    private record Answer(List<String> line, Command.Ran ran) {
+    private record Answer(List<String> line, ExternalCommand.Ran ran) {
 
         void orThrow() throws IOException {
             if (!ran.succeeded()) {

@@ -130,7 +130,7 @@ public record NodeProcess(long pid) {
     private void signal(String name) throws IOException {
         // The shell has it built in; not every machine has a program of that name.
         var line = List.of("sh", "-c", "kill -%s %d".formatted(name, pid));
-        var ran = Command.run(line, Duration.ofSeconds(5));
+        var ran = ExternalCommand.run(line, Duration.ofSeconds(5));
         if (!ran.succeeded()) {
             throw new IOException("cannot send SIG%s to %d: %s".formatted(name, pid, ran.err()));
         }

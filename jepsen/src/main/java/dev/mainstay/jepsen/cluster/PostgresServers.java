@@ -154,7 +154,7 @@ public final class PostgresServers implements AutoCloseable {
     }
 
     private static void run(List<String> line) throws IOException {
-        var ran = Command.run(line, Map.of("LC_ALL", "C"), "", COMMAND);
+        var ran = ExternalCommand.run(line, Map.of("LC_ALL", "C"), "", COMMAND);
         if (!ran.succeeded()) {
             throw new IOException(String.join(" ", line) + ": " + ran.out() + ran.err());
         }

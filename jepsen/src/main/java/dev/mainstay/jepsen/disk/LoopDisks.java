@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.disk;
 
 import dev.mainstay.jepsen.cluster.Await;
-import dev.mainstay.jepsen.cluster.Command;
-import dev.mainstay.jepsen.cluster.arena.LeftOvers;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
+import dev.mainstay.jepsen.cluster.arena.RunResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +27,9 @@ final class LoopDisks implements Power {
 
     private final Path folder;
     private final int nodes;
-    private final LeftOvers leftOvers;
+    private final RunResources leftOvers;
 
-    private LoopDisks(Path folder, int nodes, LeftOvers leftOvers) {
+    private LoopDisks(Path folder, int nodes, RunResources leftOvers) {
         this.folder = folder;
         this.nodes = nodes;
         this.leftOvers = leftOvers;
@@ -40,7 +40,7 @@ final class LoopDisks implements Power {
         if (Shim.obstacle().isPresent()) {
             return Shim.obstacle();
         }
-        if (!Command.run(List.of("id", "-u"), COMMAND).out().strip().equals("0")) {
+        if (!ExternalCommand.run(List.of("id", "-u"), COMMAND).out().strip().equals("0")) {
             return Optional.of("disks of the kernel's own need root");
         }
         return Files.exists(Path.of("/dev/loop-control"))
@@ -48,7 +48,7 @@ final class LoopDisks implements Power {
                 : Optional.of("no loop devices (/dev/loop-control)");
     }
 
-    static LoopDisks make(Path folder, int nodes, LeftOvers leftOvers) throws IOException {
+    static LoopDisks make(Path folder, int nodes, RunResources leftOvers) throws IOException {
         var disks = new LoopDisks(folder, nodes, leftOvers);
         for (var node = 0; node < nodes; node++) {
             run("truncate", "-s", SIZE, disks.image(node).toString());
@@ -92,7 +92,7 @@ final class LoopDisks implements Power {
 
     private void mount(int node) throws IOException {
         Files.createDirectories(mounted(node));
-        leftOvers.note(LeftOvers.Kind.MOUNT, mounted(node).toString());
+        leftOvers.note(RunResources.Kind.MOUNT, mounted(node).toString());
         run("mount", "-o", OPTIONS, image(node).toString(), mounted(node).toString());
     }
 
@@ -104,7 +104,7 @@ final class LoopDisks implements Power {
                 () -> {
                     try {
                         var line = List.of("umount", mounted(node).toString());
-                        return Command.run(line, COMMAND).succeeded();
+                        return ExternalCommand.run(line, COMMAND).succeeded();
                     } catch (IOException e) {
                         return false;
                     }
@@ -140,7 +140,7 @@ final class LoopDisks implements Power {
     }
 
     private static void run(String... line) throws IOException {
-        var ran = Command.run(List.of(line), COMMAND);
+        var ran = ExternalCommand.run(List.of(line), COMMAND);
         if (!ran.succeeded()) {
             throw new IOException(String.join(" ", line) + ": " + ran.err().strip());
         }

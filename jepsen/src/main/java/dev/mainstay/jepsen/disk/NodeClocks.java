@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.disk;
 
-import dev.mainstay.jepsen.disk.Control.Slot;
+import dev.mainstay.jepsen.disk.ShimControl.Slot;
 import dev.mainstay.jepsen.nemesis.Clocks;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,9 +16,9 @@ import java.util.concurrent.TimeUnit;
 /// clock that have begun.
 public final class NodeClocks implements Clocks {
 
-    private final List<Control> controls;
+    private final List<ShimControl> controls;
 
-    NodeClocks(List<Control> controls) {
+    NodeClocks(List<ShimControl> controls) {
         this.controls = controls;
     }
 
@@ -26,7 +26,7 @@ public final class NodeClocks implements Clocks {
     ///
     /// @param folder for the files through which the clocks are set
     public static NodeClocks in(Path folder, int nodes) throws IOException {
-        return new NodeClocks(Control.createAll(folder, nodes));
+        return new NodeClocks(ShimControl.createAll(folder, nodes));
     }
 
     /// A process that is started with this has the node's clock.

@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.disk;
 
 import dev.mainstay.jepsen.cluster.NodeProcess;
-import dev.mainstay.jepsen.disk.Control.Slot;
+import dev.mainstay.jepsen.disk.ShimControl.Slot;
 import dev.mainstay.jepsen.nemesis.Disks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
 /// Disks emulated by the shim. Any thread; changes of one node's disk come from one at a time.
 final class NodeDisks implements Disks {
 
-    private final List<Control> controls;
+    private final List<ShimControl> controls;
     private final Power power;
     private final List<AtomicLong> powerLosses;
     private final List<AtomicLong> lostFiles;
 
-    NodeDisks(List<Control> controls, Power power) {
+    NodeDisks(List<ShimControl> controls, Power power) {
         this.controls = controls;
         this.power = power;
         this.powerLosses = zeros(controls.size());
@@ -78,7 +78,7 @@ final class NodeDisks implements Disks {
 
     // By what was put into their environment: nobody else has that file's name there.
     private static List<NodeProcess> processesWith(Path control) {
-        var mark = Control.VARIABLE + "=" + control + "\0";
+        var mark = ShimControl.VARIABLE + "=" + control + "\0";
         return ProcessHandle.allProcesses()
                 .map(ProcessHandle::pid)
                 .filter(pid -> environment(pid).contains(mark))

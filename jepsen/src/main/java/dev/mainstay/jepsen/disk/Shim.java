@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.disk;
 
-import dev.mainstay.jepsen.cluster.Command;
 import dev.mainstay.jepsen.cluster.Directories;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +72,7 @@ final class Shim {
                 }
             }
             line.addAll(libraries);
-            var ran = Command.run(line, COMPILATION);
+            var ran = ExternalCommand.run(line, COMPILATION);
             if (!ran.succeeded()) {
                 throw new IOException("%s does not compile: %s".formatted(name, ran.err()));
             }

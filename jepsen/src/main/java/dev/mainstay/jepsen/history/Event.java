@@ -22,8 +22,8 @@ public record Event(
         String workload,
         String function,
         @Nullable Object value,
-        @Nullable Failure failure,
-        About about) {
+        @Nullable OpFailure failure,
+        CallMetadata about) {
 
     /// The process number of faults; written as `"nemesis"`.
     public static final long NEMESIS = -1;

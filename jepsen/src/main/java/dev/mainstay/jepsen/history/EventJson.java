@@ -53,7 +53,7 @@ final class EventJson {
     }
 
     /// @param termName under which the term goes, which is the number of a fault
-    private static void writeAbout(About about, String termName, JsonWriter json)
+    private static void writeAbout(CallMetadata about, String termName, JsonWriter json)
             throws IOException {
         if (!about.node().isEmpty()) {
             json.name("node").value(about.node());
@@ -150,7 +150,7 @@ final class EventJson {
         return Collections.unmodifiableMap(map);
     }
 
-    private static Failure readFailure(JsonReader json) throws IOException {
+    private static OpFailure readFailure(JsonReader json) throws IOException {
         var kind = "";
         var message = "";
         json.beginObject();
@@ -162,7 +162,7 @@ final class EventJson {
             }
         }
         json.endObject();
-        return new Failure(Failure.Kind.valueOf(constant(kind)), message);
+        return new OpFailure(OpFailure.Kind.valueOf(constant(kind)), message);
     }
 
     private static String word(Enum<?> constant) {
@@ -184,7 +184,7 @@ final class EventJson {
         private String workload = "";
         private String function = "";
         private @Nullable Object value;
-        private @Nullable Failure failure;
+        private @Nullable OpFailure failure;
         private String node = "";
         private String mode = "";
         private long revision;
@@ -228,7 +228,7 @@ final class EventJson {
                     function,
                     value,
                     failure,
-                    new About(node, mode, revision, term, attempts));
+                    new CallMetadata(node, mode, revision, term, attempts));
         }
     }
 }

@@ -33,17 +33,17 @@ public final class HistoryFile {
     private HistoryFile() {}
 
     /// Writes a whole history. Open calls get an `info`.
-    public static void write(Path file, History history) throws IOException {
+    public static void write(Path file, RunHistory history) throws IOException {
         try (var writer = new HistoryWriter(file)) {
             history.events().forEach(writer);
         }
     }
 
     /// Reads a whole history. A torn last line, which a crash leaves, is left out.
-    public static History read(Path file) throws IOException {
+    public static RunHistory read(Path file) throws IOException {
         List<Event> events = new ArrayList<>();
         forEach(file, events::add);
-        return new History(events);
+        return new RunHistory(events);
     }
 
     /// Writes, beside a run's [#NAME], one `history-<workload>.jsonl` per workload with the same

@@ -131,7 +131,7 @@ public final class HistoryWriter implements Consumer<Event>, AutoCloseable {
                             invoke.workload(),
                             invoke.function(),
                             invoke.value(),
-                            new Failure(Failure.Kind.TIMEOUT, "open at the end of the run"),
+                            new OpFailure(OpFailure.Kind.TIMEOUT, "open at the end of the run"),
                             invoke.about()));
         }
     }

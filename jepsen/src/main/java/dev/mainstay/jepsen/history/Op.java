@@ -30,7 +30,7 @@ public record Op(Event invoke, @Nullable Event completion) {
         return completion != null && isOk() ? completion.value() : invoke.value();
     }
 
-    public About about() {
+    public CallMetadata about() {
         return completion == null ? invoke.about() : completion.about();
     }
 

@@ -45,26 +45,30 @@ public final class Recorder {
     }
 
     public Event invoke(
-            long process, String workload, String function, @Nullable Object value, About about) {
+            long process,
+            String workload,
+            String function,
+            @Nullable Object value,
+            CallMetadata about) {
         return add(process, Event.Type.INVOKE, workload, function, value, null, about);
     }
 
-    public void ok(Event invoke, @Nullable Object value, About about) {
+    public void ok(Event invoke, @Nullable Object value, CallMetadata about) {
         complete(invoke, Event.Type.OK, value, null, about);
     }
 
-    public void fail(Event invoke, Failure failure) {
+    public void fail(Event invoke, OpFailure failure) {
         complete(invoke, Event.Type.FAIL, invoke.value(), failure, invoke.about());
     }
 
     /// The process of `invoke` must not be used again.
-    public void info(Event invoke, Failure failure) {
+    public void info(Event invoke, OpFailure failure) {
         complete(invoke, Event.Type.INFO, invoke.value(), failure, invoke.about());
     }
 
     /// A fault begins. Its end is told with [#healed].
     public Event fault(String kind, @Nullable Object what) {
-        var about = About.NOTHING.at(0, faults.incrementAndGet());
+        var about = CallMetadata.NOTHING.at(0, faults.incrementAndGet());
         return add(Event.NEMESIS, Event.Type.INVOKE, "nemesis", kind, what, null, about);
     }
 
@@ -77,11 +81,11 @@ public final class Recorder {
     }
 
     /// What was taken down so far; not of a forgetful one.
-    public History history() {
+    public RunHistory history() {
         assert keeps : "a forgetful recorder has no history";
         lock.lock();
         try {
-            return new History(events);
+            return new RunHistory(events);
         } finally {
             lock.unlock();
         }
@@ -91,8 +95,8 @@ public final class Recorder {
             Event invoke,
             Event.Type type,
             @Nullable Object value,
-            @Nullable Failure failure,
-            About about) {
+            @Nullable OpFailure failure,
+            CallMetadata about) {
         add(invoke.process(), type, invoke.workload(), invoke.function(), value, failure, about);
     }
 
@@ -102,8 +106,8 @@ public final class Recorder {
             String workload,
             String function,
             @Nullable Object value,
-            @Nullable Failure failure,
-            About about) {
+            @Nullable OpFailure failure,
+            CallMetadata about) {
         lock.lock();
         try {
             var event =

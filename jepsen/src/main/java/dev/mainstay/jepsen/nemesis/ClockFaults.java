@@ -29,8 +29,10 @@ final class ClockFaults {
                 recipe("strobe", "a node's wall clock jumps to and fro", ClockFaults::strobe));
     }
 
-    private static Nemesis recipe(String kind, String about, Recipe.Doing doing) {
-        return Recipe.of(FAMILY, kind, about, doing).on(FAMILY).unless(ClockFaults::obstacle);
+    private static Nemesis recipe(String kind, String about, CompositeNemesis.Doing doing) {
+        return CompositeNemesis.of(FAMILY, kind, about, doing)
+                .on(FAMILY)
+                .unless(ClockFaults::obstacle);
     }
 
     private static Optional<String> obstacle(Arena arena) {
@@ -43,7 +45,7 @@ final class ClockFaults {
             throws IOException, InterruptedException {
         return jump(
                 arena,
-                Scene.any(Scene.awake(arena), random),
+                ArenaQueries.any(ArenaQueries.awake(arena), random),
                 either(random, upTo(random, JUMP_MIN_MILLIS, JUMP_MAX_MILLIS)));
     }
 
@@ -51,15 +53,16 @@ final class ClockFaults {
             throws IOException, InterruptedException {
         var clocks = arena.clocks().orElseThrow();
         clocks.shift(node, offset);
-        var isSeenAtOnce = Scene.await(LOOK, () -> seen(clocks, node).equals(offset));
-        return new Ongoing(
+        var isSeenAtOnce = ArenaQueries.await(LOOK, () -> seen(clocks, node).equals(offset));
+        return new CompositeFault(
                 List.of(node),
                 "the clock of n%d is off by %d ms".formatted(node, offset.toMillis()),
                 () -> {
                     // It may have been ended by another fault before it looked.
                     var isSeen =
                             isSeenAtOnce
-                                    || Scene.await(LOOK, () -> seen(clocks, node).equals(offset));
+                                    || ArenaQueries.await(
+                                            LOOK, () -> seen(clocks, node).equals(offset));
                     clocks.shift(node, Duration.ZERO);
                     return new Fault.Evidence(
                             isSeen,
@@ -68,16 +71,16 @@ final class ClockFaults {
     }
 
     private static Fault drift(Arena arena, RandomGenerator random) throws IOException {
-        int node = Scene.any(Scene.awake(arena), random);
+        int node = ArenaQueries.any(ArenaQueries.awake(arena), random);
         var clocks = arena.clocks().orElseThrow();
         var rate = random.nextInt(1, DRIFT_MAX_PPM + 1) * (random.nextBoolean() ? 1 : -1);
         clocks.drift(node, rate);
-        return new Ongoing(
+        return new CompositeFault(
                 List.of(node),
                 "the clock of n%d gains %d ppm".formatted(node, rate),
                 () -> {
                     var isSeen =
-                            Scene.await(
+                            ArenaQueries.await(
                                     LOOK,
                                     () ->
                                             Long.signum(seen(clocks, node).toNanos())
@@ -90,11 +93,11 @@ final class ClockFaults {
     }
 
     private static Fault strobe(Arena arena, RandomGenerator random) {
-        int node = Scene.any(Scene.awake(arena), random);
+        int node = ArenaQueries.any(ArenaQueries.awake(arena), random);
         var clocks = arena.clocks().orElseThrow();
         var offset = either(random, upTo(random, JUMP_MIN_MILLIS, STROBE_MAX_MILLIS));
-        var meanwhile = Meanwhile.start(stop -> flip(clocks, node, offset, stop));
-        return new Ongoing(
+        var meanwhile = BackgroundFault.start(stop -> flip(clocks, node, offset, stop));
+        return new CompositeFault(
                 List.of(node),
                 "the clock of n%d jumps by %d ms and back".formatted(node, offset.toMillis()),
                 () -> {
@@ -104,7 +107,7 @@ final class ClockFaults {
     }
 
     /// Answers how many jumps the process saw; leaves the clock right.
-    private static int flip(Clocks clocks, int node, Duration offset, Meanwhile.Stop stop)
+    private static int flip(Clocks clocks, int node, Duration offset, BackgroundFault.Stop stop)
             throws IOException, InterruptedException {
         var seen = 0;
         try {

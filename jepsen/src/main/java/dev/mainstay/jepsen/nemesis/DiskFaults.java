@@ -23,16 +23,20 @@ final class DiskFaults {
 
     static List<Nemesis> all() {
         return List.of(
-                Recipe.of(FAMILY, "slow", "every sync of a node takes longer", DiskFaults::slow)
+                CompositeNemesis.of(
+                                FAMILY,
+                                "slow",
+                                "every sync of a node takes longer",
+                                DiskFaults::slow)
                         .on(FAMILY)
                         .unless(DiskFaults::obstacle),
-                Recipe.of(
+                CompositeNemesis.of(
                                 FAMILY,
                                 "full",
                                 "no space left on a node's disk; started again if it ends",
                                 DiskFaults::full)
                         .unless(DiskFaults::obstacle),
-                Recipe.of(
+                CompositeNemesis.of(
                                 FAMILY,
                                 "sync-error",
                                 "syncs of a node fail; it must end itself, and is started again",
@@ -47,17 +51,17 @@ final class DiskFaults {
     }
 
     private static Fault slow(Arena arena, RandomGenerator random) throws IOException {
-        int node = Scene.any(Scene.awake(arena), random);
+        int node = ArenaQueries.any(ArenaQueries.awake(arena), random);
         var disks = arena.disks().orElseThrow();
         var before = disks.traces(node).slowed();
         var delay = Duration.ofMillis(random.nextInt(DELAY_MIN_MILLIS, DELAY_MAX_MILLIS + 1));
         disks.slow(node, delay);
-        return new Ongoing(
+        return new CompositeFault(
                 List.of(node),
                 "each sync of n%d takes %d ms longer".formatted(node, delay.toMillis()),
                 () -> {
                     // One that had nothing to write until now, or waits for a leader.
-                    var _ = Scene.await(END, () -> traces(disks, node).slowed() > before);
+                    var _ = ArenaQueries.await(END, () -> traces(disks, node).slowed() > before);
                     disks.slow(node, Duration.ZERO);
                     var slowed = disks.traces(node).slowed() - before;
                     return new Fault.Evidence(slowed > 0, slowed + " syncs slowed");
@@ -73,24 +77,25 @@ final class DiskFaults {
     }
 
     private static Fault full(Arena arena, RandomGenerator random) throws IOException {
-        return full(arena, Scene.any(Scene.awake(arena), random));
+        return full(arena, ArenaQueries.any(ArenaQueries.awake(arena), random));
     }
 
     static Fault full(Arena arena, int node) throws IOException {
         var disks = arena.disks().orElseThrow();
         var before = disks.traces(node).refused();
         disks.full(node, true);
-        return new Ongoing(
+        return new CompositeFault(
                 List.of(node),
                 "the disk of n%d is full".formatted(node),
                 () -> {
                     // A node asks for space several times a second.
-                    var _ = Scene.await(END, () -> traces(disks, node).refused() > before);
+                    var _ = ArenaQueries.await(END, () -> traces(disks, node).refused() > before);
                     disks.full(node, false);
                     var refused = disks.traces(node).refused() - before;
                     // A process that has given up takes a moment to end.
                     var hasEnded =
-                            refused > 0 && Scene.await(LAST_WORDS, () -> !arena.isRunning(node));
+                            refused > 0
+                                    && ArenaQueries.await(LAST_WORDS, () -> !arena.isRunning(node));
                     arena.start(node);
                     return new Fault.Evidence(
                             refused > 0,
@@ -100,18 +105,18 @@ final class DiskFaults {
     }
 
     private static Fault failSyncs(Arena arena, RandomGenerator random) throws IOException {
-        return failSyncs(arena, Scene.any(Scene.awake(arena), random));
+        return failSyncs(arena, ArenaQueries.any(ArenaQueries.awake(arena), random));
     }
 
     static Fault failSyncs(Arena arena, int node) throws IOException {
         var disks = arena.disks().orElseThrow();
         var before = disks.traces(node).failed();
         disks.failSyncs(node, true);
-        return new Ongoing(
+        return new CompositeFault(
                 List.of(node),
                 "syncs of n%d fail".formatted(node),
                 () -> {
-                    var hasEnded = Scene.await(END, () -> !arena.isRunning(node));
+                    var hasEnded = ArenaQueries.await(END, () -> !arena.isRunning(node));
                     disks.failSyncs(node, false);
                     var failed = disks.traces(node).failed() - before;
                     var lastWord = lastLine(arena, node);

@@ -12,34 +12,36 @@ final class Kills {
 
     static List<Nemesis> all() {
         return List.of(
-                Recipe.of(
+                CompositeNemesis.of(
                         FAMILY,
                         "leader",
                         "kill -9 of the leader",
-                        (arena, random) -> kill(arena, List.of(Scene.leader(arena, random)))),
-                Recipe.of(
+                        (arena, random) ->
+                                kill(arena, List.of(ArenaQueries.leader(arena, random)))),
+                CompositeNemesis.of(
                         FAMILY,
                         "follower",
                         "kill -9 of a follower",
-                        (arena, random) -> kill(arena, List.of(Scene.follower(arena, random)))),
-                Recipe.of(
+                        (arena, random) ->
+                                kill(arena, List.of(ArenaQueries.follower(arena, random)))),
+                CompositeNemesis.of(
                                 FAMILY,
                                 "all",
                                 "kill -9 of all nodes at once",
-                                (arena, _) -> kill(arena, Scene.running(arena)))
+                                (arena, _) -> kill(arena, ArenaQueries.running(arena)))
                         .taking(nodes -> nodes));
     }
 
     private static Fault kill(Arena arena, List<Integer> victims) throws IOException {
-        var term = Scene.term(arena);
+        var term = ArenaQueries.term(arena);
         for (var node : victims) {
             arena.kill(node);
         }
         // Looked at before anything can start them again.
         var gone = victims.stream().filter(node -> !arena.isRunning(node)).toList();
-        return new Ongoing(
+        return new CompositeFault(
                 victims,
-                "kill -9 of " + Scene.names(victims),
+                "kill -9 of " + ArenaQueries.names(victims),
                 () -> {
                     for (var node : victims) {
                         arena.start(node);
@@ -47,7 +49,9 @@ final class Kills {
                     return new Fault.Evidence(
                             gone.equals(victims),
                             "process gone of %s, %s"
-                                    .formatted(Scene.names(gone), Scene.terms(term, arena)));
+                                    .formatted(
+                                            ArenaQueries.names(gone),
+                                            ArenaQueries.terms(term, arena)));
                 });
     }
 }

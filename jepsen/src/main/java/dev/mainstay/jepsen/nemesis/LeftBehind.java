@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.nemesis;
 
 import dev.mainstay.jepsen.cluster.KeyValues;
-import dev.mainstay.jepsen.cluster.Standing;
+import dev.mainstay.jepsen.cluster.NodeStatus;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,29 +37,30 @@ final class LeftBehind {
 
     static List<Nemesis> all() {
         return List.of(
-                Recipe.of(
+                CompositeNemesis.of(
                                 "left-behind",
                                 "install",
                                 "a follower is away until only a checkpoint brings it back",
                                 LeftBehind::begin)
-                        .taking(Recipe::minority));
+                        .taking(CompositeNemesis::minority));
     }
 
     private static Fault begin(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
-        int node = Scene.follower(arena, random);
+        int node = ArenaQueries.follower(arena, random);
         arena.kill(node);
         // Asked after its death: under load it went on by thousands of entries meanwhile.
         var last = lastIndex(arena) + UNCOMMITTED_MAX;
         var installs = installs(arena, node);
-        var meanwhile = Meanwhile.start(_ -> push(arena, node, last));
-        return new Ongoing(
+        var meanwhile = BackgroundFault.start(_ -> push(arena, node, last));
+        return new CompositeFault(
                 List.of(node),
                 "n%d is held back, before log index %d".formatted(node, last),
                 () -> {
                     var first = meanwhile.end(PURGE.plusSeconds(10));
                     arena.start(node);
-                    var isInstalled = Scene.await(INSTALL, () -> installs(arena, node) > installs);
+                    var isInstalled =
+                            ArenaQueries.await(INSTALL, () -> installs(arena, node) > installs);
                     return new Fault.Evidence(
                             isInstalled,
                             "logs begin at %d, %s"
@@ -75,12 +76,12 @@ final class LeftBehind {
     private static long lastIndex(Arena arena) throws IOException, InterruptedException {
         var found = new AtomicLong();
         var isKnown =
-                Scene.await(
+                ArenaQueries.await(
                         STANDING,
                         () -> {
-                            Scene.running(arena).stream()
-                                    .flatMap(node -> Scene.standing(arena, node).stream())
-                                    .mapToLong(Standing::appliedIndex)
+                            ArenaQueries.running(arena).stream()
+                                    .flatMap(node -> ArenaQueries.standing(arena, node).stream())
+                                    .mapToLong(NodeStatus::appliedIndex)
                                     .forEach(index -> found.accumulateAndGet(index, Math::max));
                             return found.get() > 0;
                         });
@@ -103,7 +104,7 @@ final class LeftBehind {
             int target =
                     arena.leader()
                             .filter(leader -> leader != away)
-                            .orElse(Scene.running(arena).getFirst());
+                            .orElse(ArenaQueries.running(arena).getFirst());
             try (var values = new KeyValues(arena.endpoint(target), PUT)) {
                 for (var i = 0; i < LOOK_AFTER_PUTS; i++) {
                     values.put("left-behind/" + i % KEYS, VALUE);
@@ -127,7 +128,7 @@ final class LeftBehind {
 
     /// The lowest index that any other running node has in its log.
     private static long firstIndex(Arena arena, int away) {
-        return Scene.running(arena).stream()
+        return ArenaQueries.running(arena).stream()
                 .filter(node -> node != away)
                 .mapToLong(node -> firstIndex(arena.directory(node)))
                 .min()

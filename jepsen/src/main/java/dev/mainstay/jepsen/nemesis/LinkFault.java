@@ -12,31 +12,35 @@ final class LinkFault implements Fault {
 
     private final Arena arena;
     private final Links links;
-    private final List<Wire> wires;
+    private final List<LinkEnds> wires;
     private final List<Integer> targets;
     private final String description;
     private final long before;
     private final long term;
 
     private LinkFault(
-            Arena arena, Links links, List<Wire> wires, List<Integer> targets, String description)
+            Arena arena,
+            Links links,
+            List<LinkEnds> wires,
+            List<Integer> targets,
+            String description)
             throws IOException {
         this.arena = arena;
         this.links = links;
         this.wires = wires;
         this.targets = List.copyOf(targets);
         this.description = description;
-        this.before = Wire.hindered(links, wires);
-        this.term = Scene.term(arena);
+        this.before = LinkEnds.hindered(links, wires);
+        this.term = ArenaQueries.term(arena);
     }
 
     interface Hindering {
-        void on(Links links, Wire wire) throws IOException;
+        void on(Links links, LinkEnds wire) throws IOException;
     }
 
     static LinkFault begin(
             Arena arena,
-            List<Wire> wires,
+            List<LinkEnds> wires,
             List<Integer> targets,
             String description,
             Hindering hindering)
@@ -72,10 +76,11 @@ final class LinkFault implements Fault {
         var count = count();
         return new Evidence(
                 count > 0,
-                "%d pieces hindered on %s, %s".formatted(count, wires, Scene.terms(term, arena)));
+                "%d pieces hindered on %s, %s"
+                        .formatted(count, wires, ArenaQueries.terms(term, arena)));
     }
 
     private long count() throws IOException {
-        return Wire.hindered(links, wires) - before;
+        return LinkEnds.hindered(links, wires) - before;
     }
 }

@@ -36,9 +36,9 @@ final class LinkFaults {
                 : Optional.of("the links of this cluster are not in our hands");
     }
 
-    private static Recipe link(String kind, String about, Recipe.Doing doing) {
-        return Recipe.of(FAMILY, kind, about, doing)
-                .on(Recipe.LINKS)
+    private static CompositeNemesis link(String kind, String about, CompositeNemesis.Doing doing) {
+        return CompositeNemesis.of(FAMILY, kind, about, doing)
+                .on(CompositeNemesis.LINKS)
                 .taking(_ -> 0)
                 .unless(LinkFaults::noLinks);
     }
@@ -48,8 +48,8 @@ final class LinkFaults {
         var jitter = Duration.ofMillis(random.nextLong(delay.toMillis() + 1));
         return LinkFault.begin(
                 arena,
-                Wire.where(arena.size(), (_, _) -> true),
-                Scene.all(arena),
+                LinkEnds.where(arena.size(), (_, _) -> true),
+                ArenaQueries.all(arena),
                 "delay %d ms, jitter %d ms".formatted(delay.toMillis(), jitter.toMillis()),
                 (links, wire) -> links.delay(wire.from(), wire.to(), delay, jitter));
     }
@@ -59,8 +59,8 @@ final class LinkFaults {
         var percent = random.nextInt(1, most + 1);
         return LinkFault.begin(
                 arena,
-                Wire.where(arena.size(), (_, _) -> true),
-                Scene.all(arena),
+                LinkEnds.where(arena.size(), (_, _) -> true),
+                ArenaQueries.all(arena),
                 "loss of %d %%".formatted(percent),
                 (links, wire) -> links.lose(wire.from(), wire.to(), percent));
     }
@@ -68,12 +68,12 @@ final class LinkFaults {
     private static Fault flap(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
         var links = arena.links().orElseThrow();
-        int leader = Scene.leader(arena, random);
-        var wires = Wire.where(arena.size(), (from, to) -> from == leader || to == leader);
-        var before = Wire.hindered(links, wires);
-        var term = Scene.term(arena);
+        int leader = ArenaQueries.leader(arena, random);
+        var wires = LinkEnds.where(arena.size(), (from, to) -> from == leader || to == leader);
+        var before = LinkEnds.hindered(links, wires);
+        var term = ArenaQueries.term(arena);
         var meanwhile =
-                Meanwhile.start(stop -> {
+                BackgroundFault.start(stop -> {
                     var cuts = 0;
                     while (!stop.isAsked()) {
                         for (var wire : wires) {
@@ -86,13 +86,14 @@ final class LinkFaults {
                     }
                     return cuts;
                 });
-        return new Ongoing(
+        return new CompositeFault(
                 List.of(leader),
                 "the links of n%d, the leader, come and go".formatted(leader),
                 () -> {
                     // A cut shorter than the leader's silence leaves no trace, nor does one while
                     // another fault keeps the node down: wait for one.
-                    var isTraced = Scene.await(FIRST_TRACE, () -> isMore(links, wires, before));
+                    var isTraced =
+                            ArenaQueries.await(FIRST_TRACE, () -> isMore(links, wires, before));
                     var cuts = meanwhile.end(Duration.ofSeconds(10));
                     links.heal();
                     return new Fault.Evidence(
@@ -100,14 +101,14 @@ final class LinkFaults {
                             "%d cuts, %d pieces hindered, %s"
                                     .formatted(
                                             cuts,
-                                            Wire.hindered(links, wires) - before,
-                                            Scene.terms(term, arena)));
+                                            LinkEnds.hindered(links, wires) - before,
+                                            ArenaQueries.terms(term, arena)));
                 });
     }
 
-    private static boolean isMore(Links links, List<Wire> wires, long than) {
+    private static boolean isMore(Links links, List<LinkEnds> wires, long than) {
         try {
-            return Wire.hindered(links, wires) > than;
+            return LinkEnds.hindered(links, wires) > than;
         } catch (IOException e) {
             return false;
         }

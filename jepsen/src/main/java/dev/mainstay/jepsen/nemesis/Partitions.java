@@ -25,10 +25,10 @@ final class Partitions {
                         "leader-alone",
                         "the leader and the others do not reach each other",
                         (arena, random) -> {
-                            int leader = Scene.leader(arena, random);
+                            int leader = ArenaQueries.leader(arena, random);
                             return cut(
                                     arena,
-                                    Wire.where(
+                                    LinkEnds.where(
                                             arena.size(),
                                             (from, to) -> from == leader || to == leader),
                                     List.of(leader),
@@ -42,10 +42,10 @@ final class Partitions {
                         "one-way-in",
                         "the leader hears nobody, the others hear it",
                         (arena, random) -> {
-                            int leader = Scene.leader(arena, random);
+                            int leader = ArenaQueries.leader(arena, random);
                             return cut(
                                     arena,
-                                    Wire.where(arena.size(), (_, to) -> to == leader),
+                                    LinkEnds.where(arena.size(), (_, to) -> to == leader),
                                     List.of(leader),
                                     "n%d, the leader, hears nobody".formatted(leader));
                         }),
@@ -53,10 +53,10 @@ final class Partitions {
                         "one-way-out",
                         "nobody hears the leader, it hears the others",
                         (arena, random) -> {
-                            int leader = Scene.leader(arena, random);
+                            int leader = ArenaQueries.leader(arena, random);
                             return cut(
                                     arena,
-                                    Wire.where(arena.size(), (from, _) -> from == leader),
+                                    LinkEnds.where(arena.size(), (from, _) -> from == leader),
                                     List.of(leader),
                                     "nobody hears n%d, the leader".formatted(leader));
                         }),
@@ -68,10 +68,10 @@ final class Partitions {
                         .taking(nodes -> nodes));
     }
 
-    private static Recipe partition(String kind, String about, Cut cut) {
-        return Recipe.of(FAMILY, kind, about, cut::begin)
-                .on(Recipe.LINKS)
-                .taking(Recipe::minority)
+    private static CompositeNemesis partition(String kind, String about, Cut cut) {
+        return CompositeNemesis.of(FAMILY, kind, about, cut::begin)
+                .on(CompositeNemesis.LINKS)
+                .taking(CompositeNemesis::minority)
                 .unless(LinkFaults::noLinks);
     }
 
@@ -82,39 +82,41 @@ final class Partitions {
     }
 
     private static Fault minority(Arena arena, RandomGenerator random) throws IOException {
-        var few = Scene.shuffled(arena, random).subList(0, Recipe.minority(arena.size()));
+        var few =
+                ArenaQueries.shuffled(arena, random)
+                        .subList(0, CompositeNemesis.minority(arena.size()));
         return cut(
                 arena,
-                Wire.where(arena.size(), (from, to) -> few.contains(from) != few.contains(to)),
+                LinkEnds.where(arena.size(), (from, to) -> few.contains(from) != few.contains(to)),
                 few,
-                Scene.names(few) + " and the others do not reach each other");
+                ArenaQueries.names(few) + " and the others do not reach each other");
     }
 
     private static Fault ring(Arena arena, RandomGenerator random) throws IOException {
-        var order = Scene.shuffled(arena, random);
+        var order = ArenaQueries.shuffled(arena, random);
         var last = order.size() - 1;
         return cut(
                 arena,
-                Wire.where(
+                LinkEnds.where(
                         arena.size(),
                         (from, to) -> {
                             var apart = Math.abs(order.indexOf(from) - order.indexOf(to));
                             return apart != 1 && apart != last;
                         }),
                 order,
-                "a ring: " + Scene.names(order));
+                "a ring: " + ArenaQueries.names(order));
     }
 
     private static Fault bridge(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
-        int leader = Scene.leader(arena, random);
-        var order = Scene.shuffled(arena, random);
+        int leader = ArenaQueries.leader(arena, random);
+        var order = ArenaQueries.shuffled(arena, random);
         // As the bridge it would reach everybody, and followers have nothing to say to each other.
         Collections.swap(order, 0, order.indexOf(leader));
         var middle = order.size() / 2;
         return cut(
                 arena,
-                Wire.where(
+                LinkEnds.where(
                         arena.size(),
                         (from, to) ->
                                 (order.indexOf(from) - middle) * (order.indexOf(to) - middle) < 0),
@@ -122,27 +124,27 @@ final class Partitions {
                 "n%d is the only bridge between %s and %s"
                         .formatted(
                                 order.get(middle),
-                                Scene.names(order.subList(0, middle)),
-                                Scene.names(order.subList(middle + 1, order.size()))));
+                                ArenaQueries.names(order.subList(0, middle)),
+                                ArenaQueries.names(order.subList(middle + 1, order.size()))));
     }
 
     private static Fault random(Arena arena, RandomGenerator random)
             throws IOException, InterruptedException {
-        int leader = Scene.leader(arena, random);
-        int follower = Scene.any(Scene.allBut(arena, leader), random);
+        int leader = ArenaQueries.leader(arena, random);
+        int follower = ArenaQueries.any(ArenaQueries.allBut(arena, leader), random);
         // One link on which something is said for sure, so that there is a trace.
-        var sure = new Wire(leader, follower);
+        var sure = new LinkEnds(leader, follower);
         var wires =
-                Wire.where(
+                LinkEnds.where(
                         arena.size(),
                         (from, to) ->
                                 random.nextInt(100) < RANDOM_PERCENT
-                                        || sure.equals(new Wire(from, to)));
-        return cut(arena, wires, Scene.all(arena), "cut by chance: " + wires);
+                                        || sure.equals(new LinkEnds(from, to)));
+        return cut(arena, wires, ArenaQueries.all(arena), "cut by chance: " + wires);
     }
 
     private static Fault cut(
-            Arena arena, List<Wire> wires, List<Integer> targets, String description)
+            Arena arena, List<LinkEnds> wires, List<Integer> targets, String description)
             throws IOException {
         return LinkFault.begin(
                 arena,

@@ -16,25 +16,25 @@ final class Pauses {
 
     static List<Nemesis> all() {
         return List.of(
-                Recipe.of(
+                CompositeNemesis.of(
                         FAMILY,
                         "leader",
                         "SIGSTOP of the leader",
-                        (arena, random) -> pause(arena, Scene.leader(arena, random))),
-                Recipe.of(
+                        (arena, random) -> pause(arena, ArenaQueries.leader(arena, random))),
+                CompositeNemesis.of(
                         FAMILY,
                         "follower",
                         "SIGSTOP of a follower",
-                        (arena, random) -> pause(arena, Scene.follower(arena, random))));
+                        (arena, random) -> pause(arena, ArenaQueries.follower(arena, random))));
     }
 
     private static Fault pause(Arena arena, int node) throws IOException, InterruptedException {
-        var term = Scene.term(arena);
+        var term = ArenaQueries.term(arena);
         var process = arena.process(node);
         process.pause();
         var since = System.nanoTime();
-        var isStopped = Scene.await(STOPPING, process::isPaused);
-        return new Ongoing(
+        var isStopped = ArenaQueries.await(STOPPING, process::isPaused);
+        return new CompositeFault(
                 List.of(node),
                 "SIGSTOP of n" + node,
                 () -> {
@@ -47,7 +47,7 @@ final class Pauses {
                                             process.pid(),
                                             Duration.ofNanos(System.nanoTime() - since).toMillis(),
                                             isStoppedStill ? "" : " (ended by others)",
-                                            Scene.terms(term, arena)));
+                                            ArenaQueries.terms(term, arena)));
                 });
     }
 

@@ -13,25 +13,30 @@ final class PowerLosses {
 
     static List<Nemesis> all() {
         return List.of(
-                Recipe.of(
+                CompositeNemesis.of(
                                 FAMILY,
                                 "one",
                                 "a node loses its power, and what it had not synced",
                                 (arena, random) ->
-                                        lose(arena, List.of(Scene.any(Scene.awake(arena), random))))
+                                        lose(
+                                                arena,
+                                                List.of(
+                                                        ArenaQueries.any(
+                                                                ArenaQueries.awake(arena),
+                                                                random))))
                         .unless(DiskFaults::obstacle),
-                Recipe.of(
+                CompositeNemesis.of(
                                 FAMILY,
                                 "all",
                                 "all nodes lose their power at once, and what they had not synced",
-                                (arena, _) -> lose(arena, Scene.all(arena)))
+                                (arena, _) -> lose(arena, ArenaQueries.all(arena)))
                         .taking(nodes -> nodes)
                         .unless(DiskFaults::obstacle));
     }
 
     static Fault lose(Arena arena, List<Integer> victims) throws IOException {
         var disks = arena.disks().orElseThrow();
-        var term = Scene.term(arena);
+        var term = ArenaQueries.term(arena);
         var running = victims.stream().filter(arena::isRunning).toList();
         var emptied = new ArrayList<Integer>();
         var files = 0L;
@@ -59,14 +64,15 @@ final class PowerLosses {
                         && victims.stream().noneMatch(arena::isRunning);
         var trace =
                 "%d disks put back to what was synced, %d files".formatted(emptied.size(), files);
-        return new Ongoing(
+        return new CompositeFault(
                 victims,
-                "loss of power of " + Scene.names(victims),
+                "loss of power of " + ArenaQueries.names(victims),
                 () -> {
                     for (var node : victims) {
                         arena.start(node);
                     }
-                    return new Fault.Evidence(isProven, trace + ", " + Scene.terms(term, arena));
+                    return new Fault.Evidence(
+                            isProven, trace + ", " + ArenaQueries.terms(term, arena));
                 });
     }
 }

@@ -18,7 +18,7 @@ public final class Repair {
     public static List<String> all(Arena arena) {
         var problems = new ArrayList<String>();
         arena.links().ifPresent(links -> attempt("heal the links", problems, links::heal));
-        for (var each : Scene.all(arena)) {
+        for (var each : ArenaQueries.all(arena)) {
             int node = each;
             var name = "n" + node;
             arena.disks()

@@ -25,7 +25,7 @@ final class Chart {
     /// What lies behind the panels of every chart of a run.
     ///
     /// @param seconds how long the run was
-    record Backdrop(double seconds, List<FaultBand> faults, List<Reigns.Change> changes) {}
+    record Backdrop(double seconds, List<FaultBand> faults, List<LeaderTerms.Change> changes) {}
 
     private final Drawing drawing;
     private final Scale.Linear time;
@@ -42,7 +42,7 @@ final class Chart {
         var time = new Scale.Linear(end, LEFT, WIDTH - RIGHT, 12);
         var drawing = new Drawing(title, WIDTH, 0);
         var chart = new Chart(drawing, time);
-        drawing.text(LEFT, 17, title, Lettering.TITLE, Ink.TEXT);
+        drawing.text(LEFT, 17, title, Lettering.TITLE, Colour.TEXT);
         double top = TITLE + (backdrop.faults().isEmpty() ? 0 : LANES * LANE + 4);
         double y = top;
         for (var height : heights) {
@@ -52,7 +52,7 @@ final class Chart {
         drawing.growTo(y - GAP + BOTTOM);
         chart.drawFaults(backdrop.faults(), top);
         chart.panels.forEach(
-                panel -> drawing.add(new Drawing.Area(panel, Ink.NONE, Ink.GRID, false, "")));
+                panel -> drawing.add(new Drawing.Area(panel, Colour.NONE, Colour.GRID, false, "")));
         chart.drawTimes();
         chart.drawChanges(backdrop.changes(), top);
         return chart;
@@ -92,8 +92,8 @@ final class Chart {
                                     fault.startNanos() / 1e9,
                                     fault.endNanos() / 1e9,
                                     fault.evidence());
-            drawing.fill(new Frame(from, top, to - from, bottom() - top), Ink.FAULT, tip);
-            drawing.fill(new Frame(from, top - 4, to - from, 3), Ink.FAINT_TEXT, tip);
+            drawing.fill(new Frame(from, top, to - from, bottom() - top), Colour.FAULT, tip);
+            drawing.fill(new Frame(from, top - 4, to - from, 3), Colour.FAINT_TEXT, tip);
             label(fault.kind(), from, top, ends);
         }
     }
@@ -105,7 +105,7 @@ final class Chart {
             if (ends[lane] + 6 < x) {
                 ends[lane] = x + width;
                 double y = top - 7 - (LANES - 1 - lane) * LANE;
-                drawing.text(x, y, kind, Lettering.SMALL, Ink.FAINT_TEXT);
+                drawing.text(x, y, kind, Lettering.SMALL, Colour.FAINT_TEXT);
                 return;
             }
         }
@@ -118,28 +118,28 @@ final class Chart {
                 drawing.line(
                         new Spot(tick.at(), panel.y()),
                         new Spot(tick.at(), panel.bottom()),
-                        Ink.GRID,
+                        Colour.GRID,
                         1);
             }
-            drawing.text(tick.at(), bottom() + 15, tick.label(), type, Ink.FAINT_TEXT);
+            drawing.text(tick.at(), bottom() + 15, tick.label(), type, Colour.FAINT_TEXT);
         }
         drawing.text(
                 panels.getLast().right(),
                 bottom() + 29,
                 "seconds since the run began",
                 Lettering.SMALL.anchored(Anchor.END),
-                Ink.FAINT_TEXT);
+                Colour.FAINT_TEXT);
     }
 
-    private void drawChanges(List<Reigns.Change> changes, double top) {
+    private void drawChanges(List<LeaderTerms.Change> changes, double top) {
         for (var change : changes) {
             double x = x(change.seconds());
-            drawing.line(new Spot(x, top), new Spot(x, bottom()), Ink.LEADER.faded(0.55), 1);
+            drawing.line(new Spot(x, top), new Spot(x, bottom()), Colour.LEADER.faded(0.55), 1);
             drawing.add(
                     new Drawing.Marks(
                             Glyph.WEDGE,
                             List.of(new Spot(x, top + 2)),
-                            Ink.LEADER,
+                            Colour.LEADER,
                             "n%d leads term %d".formatted(change.node(), change.term())));
         }
     }
@@ -151,19 +151,19 @@ final class Chart {
             drawing.line(
                     new Spot(frame.x(), tick.at()),
                     new Spot(frame.right(), tick.at()),
-                    Ink.GRID,
+                    Colour.GRID,
                     1);
             drawing.text(
                     frame.x() - 6,
                     tick.at() + 3.5,
                     tick.label(),
                     Lettering.SMALL.anchored(Anchor.END),
-                    Ink.FAINT_TEXT);
+                    Colour.FAINT_TEXT);
         }
     }
 
     /// One entry of a legend.
-    record Entry(String name, Ink ink, Glyph glyph) {}
+    record Entry(String name, Colour ink, Glyph glyph) {}
 
     /// At the top right of a panel, on paper.
     void legend(double baseline, List<Entry> entries) {
@@ -171,7 +171,7 @@ final class Chart {
         double x = WIDTH - RIGHT;
         for (var entry : entries.reversed()) {
             x -= type.width(entry.name());
-            drawing.text(x, baseline, entry.name(), type, Ink.TEXT);
+            drawing.text(x, baseline, entry.name(), type, Colour.TEXT);
             x -= 8;
             drawing.add(
                     new Drawing.Marks(

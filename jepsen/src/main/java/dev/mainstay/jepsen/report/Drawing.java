@@ -20,9 +20,10 @@ final class Drawing {
     sealed interface Shape {}
 
     /// @param tip shown when pointed at; empty for none
-    record Area(Frame frame, Ink fill, Ink edge, boolean isDashed, String tip) implements Shape {}
+    record Area(Frame frame, Colour fill, Colour edge, boolean isDashed, String tip)
+            implements Shape {}
 
-    record Trace(List<Spot> spots, Ink ink, double width, boolean isDashed) implements Shape {
+    record Trace(List<Spot> spots, Colour ink, double width, boolean isDashed) implements Shape {
 
         Trace {
             spots = List.copyOf(spots);
@@ -32,7 +33,7 @@ final class Drawing {
     /// Marks that look alike.
     ///
     /// @param tip of all of them; empty for none
-    record Marks(Glyph glyph, List<Spot> spots, Ink ink, String tip) implements Shape {
+    record Marks(Glyph glyph, List<Spot> spots, Colour ink, String tip) implements Shape {
 
         Marks {
             spots = List.copyOf(spots);
@@ -40,7 +41,7 @@ final class Drawing {
     }
 
     /// @param at the left, middle or right end of the base line
-    record Words(Spot at, String text, Lettering type, Ink ink) implements Shape {}
+    record Words(Spot at, String text, Lettering type, Colour ink) implements Shape {}
 
     record Lettering(double size, boolean isBold, Anchor anchor) {
 
@@ -122,15 +123,15 @@ final class Drawing {
         shapes.add(shape);
     }
 
-    void fill(Frame frame, Ink ink, String tip) {
-        add(new Area(frame, ink, Ink.NONE, false, tip));
+    void fill(Frame frame, Colour ink, String tip) {
+        add(new Area(frame, ink, Colour.NONE, false, tip));
     }
 
-    void line(Spot from, Spot to, Ink ink, double thickness) {
+    void line(Spot from, Spot to, Colour ink, double thickness) {
         add(new Trace(List.of(from, to), ink, thickness, false));
     }
 
-    void text(double x, double y, String text, Lettering type, Ink ink) {
+    void text(double x, double y, String text, Lettering type, Colour ink) {
         if (!text.isEmpty()) {
             add(new Words(new Spot(x, y), text, type, ink));
         }

@@ -69,9 +69,9 @@ final class LatencyChart {
         chart.legend(
                 17,
                 List.of(
-                        new Chart.Entry("ok", Ink.OK, Glyph.SQUARE),
-                        new Chart.Entry("fail", Ink.FAIL, Glyph.SQUARE),
-                        new Chart.Entry("info (unknown)", Ink.INFO, Glyph.SQUARE)));
+                        new Chart.Entry("ok", Colour.OK, Glyph.SQUARE),
+                        new Chart.Entry("fail", Colour.FAIL, Glyph.SQUARE),
+                        new Chart.Entry("info (unknown)", Colour.INFO, Glyph.SQUARE)));
     }
 
     private void nameOf(int panel) {
@@ -83,7 +83,7 @@ final class LatencyChart {
         for (var function = 0; function < functions.size(); function++) {
             if (functions.get(function).workload().equals(workload)) {
                 var name = functions.get(function).name();
-                entries.add(new Chart.Entry(name, Ink.FAINT_TEXT, glyph(function)));
+                entries.add(new Chart.Entry(name, Colour.FAINT_TEXT, glyph(function)));
             }
         }
         double width = type.width(workload) + 14;
@@ -92,14 +92,14 @@ final class LatencyChart {
         }
         drawing.fill(
                 new Drawing.Frame(frame.x() + 1, frame.y() + 1, width, 15),
-                Ink.PAPER.faded(0.8),
+                Colour.PAPER.faded(0.8),
                 "");
-        drawing.text(frame.x() + 6, frame.y() + 12.5, workload, type, Ink.TEXT);
+        drawing.text(frame.x() + 6, frame.y() + 12.5, workload, type, Colour.TEXT);
         double x = frame.x() + 6 + type.width(workload) + 12;
         for (var entry : entries) {
             drawing.add(
                     new Marks(entry.glyph(), List.of(new Spot(x, frame.y() + 9)), entry.ink(), ""));
-            drawing.text(x + 6, frame.y() + 12.5, entry.name(), Lettering.SMALL, Ink.FAINT_TEXT);
+            drawing.text(x + 6, frame.y() + 12.5, entry.name(), Lettering.SMALL, Colour.FAINT_TEXT);
             x += Lettering.SMALL.width(entry.name()) + 20;
         }
     }
@@ -189,11 +189,11 @@ final class LatencyChart {
                 calls.millis(call));
     }
 
-    private static Ink ink(Ending ending) {
+    private static Colour ink(Ending ending) {
         return switch (ending) {
-            case OK -> Ink.OK.faded(0.55);
-            case FAIL -> Ink.FAIL.faded(0.8);
-            case INFO -> Ink.INFO;
+            case OK -> Colour.OK.faded(0.55);
+            case FAIL -> Colour.FAIL.faded(0.8);
+            case INFO -> Colour.INFO;
         };
     }
 

@@ -16,23 +16,23 @@ final class LeaderChart {
 
     private static final double STRIP = 20;
     private static final double LAG = 70;
-    private static final Ink[] NODES = {
-        Ink.of(0x2f6fb3),
-        Ink.of(0x2f9e6e),
-        Ink.of(0xc2562d),
-        Ink.of(0x7a3fb0),
-        Ink.of(0xa68a00),
-        Ink.of(0x0f8b9d),
-        Ink.of(0xb03a78),
-        Ink.of(0x5d6b2f),
-        Ink.of(0x44546a)
+    private static final Colour[] NODES = {
+        Colour.of(0x2f6fb3),
+        Colour.of(0x2f9e6e),
+        Colour.of(0xc2562d),
+        Colour.of(0x7a3fb0),
+        Colour.of(0xa68a00),
+        Colour.of(0x0f8b9d),
+        Colour.of(0xb03a78),
+        Colour.of(0x5d6b2f),
+        Colour.of(0x44546a)
     };
 
-    private final Reigns reigns;
+    private final LeaderTerms reigns;
     private final double seconds;
     private final Chart chart;
 
-    private LeaderChart(Reigns reigns, Chart.Backdrop backdrop) {
+    private LeaderChart(LeaderTerms reigns, Chart.Backdrop backdrop) {
         this.reigns = reigns;
         this.seconds = backdrop.seconds();
         var heights = new ArrayList<>(Collections.nCopies(reigns.nodes().size(), STRIP));
@@ -40,7 +40,7 @@ final class LeaderChart {
         this.chart = Chart.of("Leaders and terms; log entries behind", backdrop, heights);
     }
 
-    static Drawing of(Reigns reigns, Chart.Backdrop backdrop) {
+    static Drawing of(LeaderTerms reigns, Chart.Backdrop backdrop) {
         var picture = new LeaderChart(reigns, backdrop);
         var entries = new ArrayList<Chart.Entry>();
         for (var i = 0; i < reigns.nodes().size(); i++) {
@@ -53,7 +53,7 @@ final class LeaderChart {
         return picture.chart.drawing();
     }
 
-    private static Ink ink(int node) {
+    private static Colour ink(int node) {
         return NODES[node % NODES.length];
     }
 
@@ -65,7 +65,7 @@ final class LeaderChart {
                 frame.y() + 14,
                 "n" + node,
                 Lettering.LABEL.anchored(Anchor.END),
-                Ink.TEXT);
+                Colour.TEXT);
         for (var stretch : reigns.of(node, seconds)) {
             double from = chart.x(stretch.from());
             double width = Math.max(0.5, chart.x(stretch.to()) - from);
@@ -85,12 +85,13 @@ final class LeaderChart {
                     var type = Lettering.SMALL.anchored(Anchor.MIDDLE);
                     var label = Long.toString(stretch.term());
                     if (type.width(label) < width - 2) {
-                        drawing.text(from + width / 2, frame.y() + 13.5, label, type, Ink.PAPER);
+                        drawing.text(from + width / 2, frame.y() + 13.5, label, type, Colour.PAPER);
                     }
                 }
-                case FOLLOWS -> drawing.fill(place, Ink.FOLLOWER, tip);
+                case FOLLOWS -> drawing.fill(place, Colour.FOLLOWER, tip);
                 case SILENT ->
-                        drawing.add(new Area(place, Ink.PAPER, Ink.AXIS.faded(0.7), true, tip));
+                        drawing.add(
+                                new Area(place, Colour.PAPER, Colour.AXIS.faded(0.7), true, tip));
             }
         }
     }

@@ -141,7 +141,7 @@ final class Png {
         graphics.drawString(words.text(), (float) x, (float) words.at().y());
     }
 
-    private void use(Ink ink) {
+    private void use(Colour ink) {
         graphics.setColor(
                 new Color(
                         (ink.rgb() >> 16) & 0xff,

@@ -12,14 +12,14 @@ final class QuantileChart {
 
     private static final double PANEL = 250;
 
-    private record Line(String name, double share, Ink ink) {}
+    private record Line(String name, double share, Colour ink) {}
 
     private static final List<Line> LINES =
             List.of(
-                    new Line("max", 1, Ink.of(0xb9c2cc)),
-                    new Line("p99", 0.99, Ink.FAIL),
-                    new Line("p95", 0.95, Ink.INFO),
-                    new Line("p50", 0.5, Ink.OK));
+                    new Line("max", 1, Colour.of(0xb9c2cc)),
+                    new Line("p99", 0.99, Colour.FAIL),
+                    new Line("p95", 0.95, Colour.INFO),
+                    new Line("p50", 0.5, Colour.OK));
 
     private QuantileChart() {}
 

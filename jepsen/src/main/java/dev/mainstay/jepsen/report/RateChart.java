@@ -45,9 +45,9 @@ final class RateChart {
         chart.legend(
                 17,
                 List.of(
-                        new Chart.Entry("ok", Ink.OK, Glyph.DASH),
-                        new Chart.Entry("fail", Ink.FAIL, Glyph.DASH),
-                        new Chart.Entry("info (unknown)", Ink.INFO, Glyph.DASH)));
+                        new Chart.Entry("ok", Colour.OK, Glyph.DASH),
+                        new Chart.Entry("fail", Colour.FAIL, Glyph.DASH),
+                        new Chart.Entry("info (unknown)", Colour.INFO, Glyph.DASH)));
         return chart.drawing();
     }
 
@@ -60,9 +60,9 @@ final class RateChart {
                                 frame.y() + 1,
                                 type.width(function.toString()) + 8,
                                 13),
-                        Ink.PAPER.faded(0.8),
+                        Colour.PAPER.faded(0.8),
                         "");
-        chart.drawing().text(frame.x() + 6, frame.y() + 11, function.toString(), type, Ink.TEXT);
+        chart.drawing().text(frame.x() + 6, frame.y() + 11, function.toString(), type, Colour.TEXT);
     }
 
     private static int[][][] count(CallTable calls, Buckets buckets) {
@@ -86,11 +86,11 @@ final class RateChart {
         return isEmpty ? List.of() : spots;
     }
 
-    private static Ink ink(Ending ending) {
+    private static Colour ink(Ending ending) {
         return switch (ending) {
-            case OK -> Ink.OK;
-            case FAIL -> Ink.FAIL;
-            case INFO -> Ink.INFO;
+            case OK -> Colour.OK;
+            case FAIL -> Colour.FAIL;
+            case INFO -> Colour.INFO;
         };
     }
 }

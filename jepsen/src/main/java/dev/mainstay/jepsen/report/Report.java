@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.report;
 
 import dev.mainstay.jepsen.checker.Anomaly;
-import dev.mainstay.jepsen.checker.Verdict.Outcome;
+import dev.mainstay.jepsen.checker.CheckerVerdict.Outcome;
 import dev.mainstay.jepsen.history.Op;
 import dev.mainstay.jepsen.report.CallTable.Ending;
 import dev.mainstay.jepsen.report.Page.Card;
@@ -25,7 +25,7 @@ public final class Report {
     private final RunRecord run;
     private final CallTable calls;
     private final Excerpts excerpts;
-    private final Reigns reigns;
+    private final LeaderTerms reigns;
     private final Drawing latencies;
     private final Drawing quantiles;
     private final Drawing rates;
@@ -36,7 +36,7 @@ public final class Report {
         this.run = run;
         this.calls = calls;
         this.excerpts = excerpts;
-        this.reigns = new Reigns(run.sightings());
+        this.reigns = new LeaderTerms(run.sightings());
         var backdrop = backdrop();
         latencies = LatencyChart.of(calls, backdrop);
         quantiles = QuantileChart.of(calls, backdrop);
@@ -139,7 +139,7 @@ public final class Report {
                 rows);
     }
 
-    private record Found(Judgement judgement, Anomaly anomaly) {
+    private record Found(ScopedVerdict judgement, Anomaly anomaly) {
 
         String title() {
             return anomaly.name() + " (" + judgement.id() + ")";
@@ -164,7 +164,7 @@ public final class Report {
         page.heading("Anomalies");
         for (var one : found.subList(0, Math.min(found.size(), ANOMALIES_MAX))) {
             page.subheading(one.title());
-            page.preformatted(Plain.cut(one.anomaly().explanation(), EXPLANATION_MAX));
+            page.preformatted(ValueText.cut(one.anomaly().explanation(), EXPLANATION_MAX));
             var ops = excerpts.of(one.anomaly());
             if (!ops.isEmpty()) {
                 page.picture(TimelineChart.of(one.title(), ops));
@@ -233,10 +233,10 @@ public final class Report {
                             Cell.number(seconds(fault.startNanos())),
                             Cell.number(seconds(fault.endNanos())),
                             Cell.key(fault.kind()),
-                            Cell.text(Plain.cut(fault.what(), 300)),
+                            Cell.text(ValueText.cut(fault.what(), 300)),
                             Cell.judged(
                                     fault.isProven(), fault.isProven() ? "proven" : "not proven"),
-                            Cell.text(Plain.cut(fault.evidence(), 300))));
+                            Cell.text(ValueText.cut(fault.evidence(), 300))));
         }
         page.table(
                 List.of(

@@ -16,9 +16,9 @@ public record RunRecord(
         String name,
         Map<String, String> facts,
         String replay,
-        List<Judgement> judgements,
+        List<ScopedVerdict> judgements,
         List<FaultBand> faults,
-        List<Sighting> sightings,
+        List<NodeSample> sightings,
         Map<String, String> capabilities) {
 
     public RunRecord {
@@ -31,7 +31,7 @@ public record RunRecord(
 
     /// How often another node, or the same in a new term, was seen to lead.
     public int leaderChanges() {
-        return new Reigns(sightings).changes().size();
+        return new LeaderTerms(sightings).changes().size();
     }
 
     public boolean isValid() {

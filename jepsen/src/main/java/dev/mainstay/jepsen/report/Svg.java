@@ -57,7 +57,7 @@ final class Svg {
         out.append("<path d=\"");
         points(trace.spots());
         out.append('"');
-        fill(Ink.NONE);
+        fill(Colour.NONE);
         stroke(trace.ink(), trace.width(), trace.isDashed());
         out.append("/>");
     }
@@ -99,14 +99,14 @@ final class Svg {
         out.append('>').append(Markup.escape(words.text())).append("</text>");
     }
 
-    private void fill(Ink ink) {
+    private void fill(Colour ink) {
         attribute("fill", ink.isVisible() ? ink.hex() : "none");
         if (ink.isVisible() && ink.opacity() < 1) {
             attribute("fill-opacity", number(ink.opacity(), 100));
         }
     }
 
-    private void stroke(Ink ink, double width, boolean isDashed) {
+    private void stroke(Colour ink, double width, boolean isDashed) {
         attribute("stroke", ink.hex());
         attribute("stroke-width", number(width));
         if (ink.opacity() < 1) {

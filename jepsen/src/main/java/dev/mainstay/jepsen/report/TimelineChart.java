@@ -86,10 +86,10 @@ final class TimelineChart {
     }
 
     private void draw(int all) {
-        drawing.text(10, 18, drawing.title(), Lettering.TITLE, Ink.TEXT);
+        drawing.text(10, 18, drawing.title(), Lettering.TITLE, Colour.TEXT);
         if (all > ops.size()) {
             var left = "the first %d of %d calls".formatted(ops.size(), all);
-            drawing.text(10, TOP + ROW * rows.size() + 12, left, MORE, Ink.FAINT_TEXT);
+            drawing.text(10, TOP + ROW * rows.size() + 12, left, MORE, Colour.FAINT_TEXT);
         }
         double bottom = TOP + ROW * rows.size();
         drawTimes(bottom);
@@ -98,10 +98,10 @@ final class TimelineChart {
             drawing.line(
                     new Spot(LEFT, y + ROW - 4),
                     new Spot(drawing.width() - RIGHT, y + ROW - 4),
-                    Ink.GRID,
+                    Colour.GRID,
                     1);
             var who = process == Event.NEMESIS ? "fault" : "process " + process;
-            drawing.text(10, y + 4 + BOX / 2, who, Lettering.LABEL, Ink.TEXT);
+            drawing.text(10, y + 4 + BOX / 2, who, Lettering.LABEL, Colour.TEXT);
         });
         ops.forEach(this::box);
     }
@@ -118,10 +118,10 @@ final class TimelineChart {
         double free = 0;
         for (var entry : byEvent.entrySet()) {
             double x = LEFT + column * columnOf(entry.getKey());
-            drawing.line(new Spot(x, TOP - 8), new Spot(x, bottom), Ink.GRID, 1);
+            drawing.line(new Spot(x, TOP - 8), new Spot(x, bottom), Colour.GRID, 1);
             var label = String.format(Locale.ROOT, "%.4f s", entry.getValue() / 1e9);
             if (x >= free) {
-                drawing.text(x, TOP - 13, label, MORE, Ink.FAINT_TEXT);
+                drawing.text(x, TOP - 13, label, MORE, Colour.FAINT_TEXT);
                 free = x + MORE.width(label) + 6;
             }
         }
@@ -135,18 +135,18 @@ final class TimelineChart {
         var frame = new Frame(from + 1, y, Math.max(6, to - from - 2), BOX);
         var ink =
                 switch (op.type()) {
-                    case OK -> Ink.OK;
-                    case FAIL -> Ink.FAIL;
-                    case INFO, INVOKE -> Ink.INFO;
+                    case OK -> Colour.OK;
+                    case FAIL -> Colour.FAIL;
+                    case INFO, INVOKE -> Colour.INFO;
                 };
         drawing.add(new Area(frame, ink.faded(0.14), ink, op.isUnknown(), tip(op)));
         double room = frame.width() - 8;
-        drawing.text(frame.x() + 5, y + 15, NAME.fit(name(op), room), NAME, Ink.TEXT);
-        drawing.text(frame.x() + 5, y + 30, MORE.fit(more(op), room), MORE, Ink.FAINT_TEXT);
+        drawing.text(frame.x() + 5, y + 15, NAME.fit(name(op), room), NAME, Colour.TEXT);
+        drawing.text(frame.x() + 5, y + 30, MORE.fit(more(op), room), MORE, Colour.FAINT_TEXT);
     }
 
     private static String name(Op op) {
-        return op.function() + " " + Plain.of(op.value());
+        return op.function() + " " + ValueText.of(op.value());
     }
 
     private static String more(Op op) {

@@ -22,9 +22,9 @@ final class Catalogue {
         }
         out.println();
         out.println("nemeses:");
-        var emulation = ImaginedArena.withoutEmulation();
+        var emulation = DryRunArena.withoutEmulation();
         for (var nemesis : Nemeses.standard().all()) {
-            var obstacle = ImaginedArena.obstacle(nemesis, nodes);
+            var obstacle = DryRunArena.obstacle(nemesis, nodes);
             line(
                     Nemeses.name(nemesis),
                     nemesis.about() + obstacle.map(why -> " [not here: " + why + "]").orElse(""));

@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.torture;
 import dev.mainstay.client.Database;
 import dev.mainstay.client.Mainstay;
 import dev.mainstay.jepsen.history.Recorder;
-import dev.mainstay.jepsen.workload.Site;
+import dev.mainstay.jepsen.workload.WorkloadTarget;
 import java.time.Duration;
 import java.util.List;
 
@@ -35,9 +35,9 @@ final class Clients implements AutoCloseable {
         return new Clients(endpoints, database, call);
     }
 
-    Site site(Recorder recorder, long seed, String prefix) {
+    WorkloadTarget site(Recorder recorder, long seed, String prefix) {
         var pinned = endpoints.stream().map(database::pinned).toList();
-        return new Site(endpoints, database, pinned, recorder, seed, prefix, call);
+        return new WorkloadTarget(endpoints, database, pinned, recorder, seed, prefix, call);
     }
 
     Database database() {

@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.torture;
 
-import dev.mainstay.jepsen.workload.Site;
+import dev.mainstay.jepsen.workload.WorkloadTarget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -71,7 +71,8 @@ record Difference(List<String> lines, Set<Long> revisions) {
         var revisions = new TreeSet<Long>();
         for (int node = 0; node < members.size(); node++) {
             var held = members.get(node).get(key);
-            nodes.computeIfAbsent(text(held), _ -> new ArrayList<>()).add(Site.nodeName(node));
+            nodes.computeIfAbsent(text(held), _ -> new ArrayList<>())
+                    .add(WorkloadTarget.nodeName(node));
             if (held != null) {
                 revisions.add(held.revision);
             }

@@ -1,10 +1,10 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.checker.Anomaly;
-import dev.mainstay.jepsen.checker.Verdict;
+import dev.mainstay.jepsen.checker.CheckerVerdict;
 import dev.mainstay.jepsen.cluster.Await;
-import dev.mainstay.jepsen.cluster.Digests;
 import dev.mainstay.jepsen.cluster.KeyValues;
+import dev.mainstay.jepsen.cluster.MemberDigests;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,53 +24,58 @@ final class EqualMembers {
 
     /// Of a cluster that others write to as well, and that may never be at rest: then there is
     /// nothing to compare.
-    static Comparison checkBusy(List<String> endpoints) {
+    static MemberComparison checkBusy(List<String> endpoints) {
         var found = check(endpoints, _ -> Difference.NONE);
-        return found.verdict().outcome() == Verdict.Outcome.UNKNOWN && Digests.doAnswer(endpoints)
-                ? Comparison.of(Verdict.of(NAME, List.of(), Map.of("not compared, busy", 1L)))
+        return found.verdict().outcome() == CheckerVerdict.Outcome.UNKNOWN
+                        && MemberDigests.doAnswer(endpoints)
+                ? MemberComparison.of(
+                        CheckerVerdict.of(NAME, List.of(), Map.of("not compared, busy", 1L)))
                 : found;
     }
 
-    static Comparison check(List<String> endpoints) {
+    static MemberComparison check(List<String> endpoints) {
         var found = check(endpoints, EqualMembers::difference);
         if (!found.verdict().isValid()) {
             return found;
         }
         try {
-            var damaged = Digests.damaged(endpoints, AT_MOST);
+            var damaged = MemberDigests.damaged(endpoints, AT_MOST);
             return damaged.isEmpty()
                     ? found
                     : diverged(Difference.NONE, String.join("\n", damaged), Map.of());
         } catch (Await.Overdue e) {
-            return Comparison.of(Verdict.unknown(NAME, String.valueOf(e.getMessage()), Map.of()));
+            return MemberComparison.of(
+                    CheckerVerdict.unknown(NAME, String.valueOf(e.getMessage()), Map.of()));
         }
     }
 
     /// @param explain may read all keys, where nothing is there but what a run wrote
-    private static Comparison check(
+    private static MemberComparison check(
             List<String> endpoints, Function<List<String>, Difference> explain) {
         try {
-            var digests = Digests.atOneIndex(endpoints, AT_MOST);
+            var digests = MemberDigests.atOneIndex(endpoints, AT_MOST);
             var counts =
                     Map.of(
                             "members",
                             (long) digests.size(),
                             "index",
                             digests.getFirst().getIndex());
-            return Digests.areEqual(digests)
-                    ? Comparison.of(Verdict.of(NAME, List.of(), counts))
+            return MemberDigests.areEqual(digests)
+                    ? MemberComparison.of(CheckerVerdict.of(NAME, List.of(), counts))
                     : diverged(explain.apply(endpoints), digests.toString(), counts);
         } catch (Await.Overdue e) {
-            return Comparison.of(Verdict.unknown(NAME, String.valueOf(e.getMessage()), Map.of()));
+            return MemberComparison.of(
+                    CheckerVerdict.unknown(NAME, String.valueOf(e.getMessage()), Map.of()));
         }
     }
 
-    private static Comparison diverged(
+    private static MemberComparison diverged(
             Difference difference, String digests, Map<String, Long> counts) {
         var explanation = new ArrayList<>(difference.lines());
         explanation.add(digests);
         var anomaly = new Anomaly("diverged", List.of(), String.join("\n", explanation));
-        return new Comparison(Verdict.of(NAME, List.of(anomaly), counts), difference.revisions());
+        return new MemberComparison(
+                CheckerVerdict.of(NAME, List.of(anomaly), counts), difference.revisions());
     }
 
     private static Difference difference(List<String> endpoints) {

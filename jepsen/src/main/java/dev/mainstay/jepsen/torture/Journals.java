@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.nemesis.Arena;
-import dev.mainstay.jepsen.workload.Site;
+import dev.mainstay.jepsen.workload.WorkloadTarget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,7 +51,7 @@ final class Journals {
         for (var node = 0; node < arena.size(); node++) {
             var journal = arena.journal(node);
             if (Files.exists(journal)) {
-                var name = Site.nodeName(node);
+                var name = WorkloadTarget.nodeName(node);
                 var into = Files.createDirectories(folder.resolve("nodes").resolve(name));
                 kept.put(name, Files.copy(journal, into.resolve("journal.log")));
                 var configuration = journal.resolveSibling("node.conf");

@@ -16,21 +16,21 @@ final class Progress implements AutoCloseable {
     private static final Duration ELSEWHERE = Duration.ofSeconds(10);
     private static final String ERASE = "\r\u001b[K";
 
-    private final Runner runner;
+    private final RunDriver runner;
     private final PrintStream out;
     private final boolean isTerminal;
     private final long begin = System.nanoTime();
     private final CountDownLatch stop = new CountDownLatch(1);
     private final Thread thread;
 
-    private Progress(Runner runner, PrintStream out, boolean isTerminal) {
+    private Progress(RunDriver runner, PrintStream out, boolean isTerminal) {
         this.runner = runner;
         this.out = out;
         this.isTerminal = isTerminal;
         this.thread = Thread.ofVirtual().name("progress").unstarted(this::tell);
     }
 
-    static Progress of(Runner runner, PrintStream out) {
+    static Progress of(RunDriver runner, PrintStream out) {
         var isTerminal = Optional.ofNullable(System.console()).map(Console::isTerminal);
         var progress = new Progress(runner, out, isTerminal.orElse(false));
         progress.thread.start();

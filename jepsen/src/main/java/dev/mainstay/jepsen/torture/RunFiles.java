@@ -2,13 +2,13 @@ package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.checker.Anomaly;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import dev.mainstay.jepsen.report.CallTable;
 import dev.mainstay.jepsen.report.Excerpts;
 import dev.mainstay.jepsen.report.FaultBand;
-import dev.mainstay.jepsen.report.Sighting;
+import dev.mainstay.jepsen.report.NodeSample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ final class RunFiles {
     }
 
     /// The events of one workload and the faults.
-    History of(String workload) throws IOException {
+    RunHistory of(String workload) throws IOException {
         var events = new ArrayList<>(faultEvents);
         HistoryFile.forEach(
                 source(workload),
@@ -81,7 +81,7 @@ final class RunFiles {
                     }
                 });
         events.sort(Comparator.comparingLong(Event::index));
-        return new History(events);
+        return new RunHistory(events);
     }
 
     private Path source(String workload) {
@@ -92,21 +92,21 @@ final class RunFiles {
     }
 
     List<Op> faults() {
-        return new History(faultEvents).faults();
+        return new RunHistory(faultEvents).faults();
     }
 
     List<FaultBand> bands() {
-        return faults().stream().map(fault -> Lines.band(fault, endNanos)).toList();
+        return faults().stream().map(fault -> RunFileLines.band(fault, endNanos)).toList();
     }
 
     void writeFaults(Path into) throws IOException {
         Files.write(
                 into.resolve(FAULTS),
-                faults().stream().map(fault -> Lines.of(fault, endNanos)).toList());
+                faults().stream().map(fault -> RunFileLines.of(fault, endNanos)).toList());
     }
 
     /// In order of time; none if the folder has none.
-    List<Sighting> sightings() throws IOException {
+    List<NodeSample> sightings() throws IOException {
         var file = folder.resolve(SIGHTINGS);
         if (!Files.exists(file)) {
             return List.of();
@@ -114,8 +114,8 @@ final class RunFiles {
         try (var lines = Files.lines(file)) {
             // A run that was killed leaves half a line at the end.
             return lines.filter(line -> line.endsWith("}"))
-                    .map(Lines::sighting)
-                    .sorted(Comparator.comparingLong(Sighting::nanos))
+                    .map(RunFileLines::sighting)
+                    .sorted(Comparator.comparingLong(NodeSample::nanos))
                     .toList();
         }
     }

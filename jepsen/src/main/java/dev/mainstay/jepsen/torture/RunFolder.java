@@ -5,11 +5,11 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.mainstay.jepsen.checker.Anomaly;
-import dev.mainstay.jepsen.checker.Verdict;
+import dev.mainstay.jepsen.checker.CheckerVerdict;
 import dev.mainstay.jepsen.report.CallTable;
 import dev.mainstay.jepsen.report.CallTable.Ending;
-import dev.mainstay.jepsen.report.Judgement;
 import dev.mainstay.jepsen.report.RunRecord;
+import dev.mainstay.jepsen.report.ScopedVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +126,7 @@ final class RunFolder {
         Files.writeString(folder.resolve(RESULTS), JSON.toJson(json) + "\n");
     }
 
-    private static JsonObject json(Judgement judgement) {
+    private static JsonObject json(ScopedVerdict judgement) {
         var verdict = judgement.verdict();
         var json = new JsonObject();
         json.addProperty("valid", verdict.isValid());
@@ -149,29 +149,29 @@ final class RunFolder {
 
     /// The verdicts on the run as a whole, as they were reached then: a history does not show them
     /// again. Unknown for a run that was killed before; none for a history from elsewhere.
-    static List<Judgement> runJudgements(Path folder) throws IOException {
+    static List<ScopedVerdict> runJudgements(Path folder) throws IOException {
         var file = folder.resolve(RESULTS);
         if (!Files.exists(file)) {
             return Files.exists(folder.resolve(TEST)) ? List.of(neverReached()) : List.of();
         }
-        var judgements = new ArrayList<Judgement>();
+        var judgements = new ArrayList<ScopedVerdict>();
         var checkers =
                 JSON.fromJson(Files.readString(file), JsonObject.class).getAsJsonObject("checkers");
         for (var entry : checkers.entrySet()) {
-            var scope = Judgement.RUN + "/";
+            var scope = ScopedVerdict.RUN + "/";
             if (entry.getKey().startsWith(scope)) {
                 var checker = entry.getKey().substring(scope.length());
                 var verdict = verdict(checker, entry.getValue().getAsJsonObject());
-                judgements.add(new Judgement(Judgement.RUN, verdict, 0));
+                judgements.add(new ScopedVerdict(ScopedVerdict.RUN, verdict, 0));
             }
         }
         return judgements;
     }
 
-    private static Judgement neverReached() {
-        return new Judgement(
-                Judgement.RUN,
-                Verdict.unknown(
+    private static ScopedVerdict neverReached() {
+        return new ScopedVerdict(
+                ScopedVerdict.RUN,
+                CheckerVerdict.unknown(
                         "whole",
                         "the run did not come to its end: members were not compared, and nobody"
                                 + " looked at faults, exits and journals",
@@ -179,7 +179,7 @@ final class RunFolder {
                 0);
     }
 
-    private static Verdict verdict(String checker, JsonObject json) {
+    private static CheckerVerdict verdict(String checker, JsonObject json) {
         var anomalies = new ArrayList<Anomaly>();
         for (var element : json.getAsJsonArray("anomalies")) {
             var one = element.getAsJsonObject();
@@ -192,6 +192,7 @@ final class RunFolder {
                             one.get("explanation").getAsString()));
         }
         var outcome = json.get("outcome").getAsString().toUpperCase(Locale.ROOT);
-        return new Verdict(checker, Verdict.Outcome.valueOf(outcome), anomalies, Map.of());
+        return new CheckerVerdict(
+                checker, CheckerVerdict.Outcome.valueOf(outcome), anomalies, Map.of());
     }
 }

@@ -1,12 +1,12 @@
 package dev.mainstay.jepsen.torture;
 
-import dev.mainstay.jepsen.checker.Recovery;
+import dev.mainstay.jepsen.checker.CheckerVerdict.Outcome;
+import dev.mainstay.jepsen.checker.RecoveryChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
-import dev.mainstay.jepsen.checker.Verdict.Outcome;
 import dev.mainstay.jepsen.history.HistoryFile;
-import dev.mainstay.jepsen.report.Judgement;
 import dev.mainstay.jepsen.report.Report;
 import dev.mainstay.jepsen.report.RunRecord;
+import dev.mainstay.jepsen.report.ScopedVerdict;
 import dev.mainstay.jepsen.workload.Workload;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -35,7 +35,7 @@ final class RunReview {
     }
 
     /// What came out.
-    record Result(List<Judgement> judgements, long operations, long faults) {
+    record Result(List<ScopedVerdict> judgements, long operations, long faults) {
 
         boolean isValid() {
             return judgements.stream().allMatch(judgement -> judgement.verdict().isValid());
@@ -62,7 +62,7 @@ final class RunReview {
 
     /// @param ofRun verdicts on the run as a whole
     /// @param shownIn where results and the page go; nowhere if empty
-    Result review(List<Judgement> ofRun, List<Workload> workloads, Optional<Path> shownIn)
+    Result review(List<ScopedVerdict> ofRun, List<Workload> workloads, Optional<Path> shownIn)
             throws IOException, InterruptedException {
         var runFiles = RunFiles.in(folder);
         var judgements = new ArrayList<>(ofRun);
@@ -89,15 +89,15 @@ final class RunReview {
 
     /// Whatever one workload was told holds for the strict reads of all, and a majority that serves
     /// one serves all.
-    private List<Judgement> ofAllWorkloads() throws IOException {
+    private List<ScopedVerdict> ofAllWorkloads() throws IOException {
         long begin = System.nanoTime();
         var floor = new RevisionFloor.Pass();
-        var recovery = new Recovery();
+        var recovery = new RecoveryChecker();
         HistoryFile.forEach(folder.resolve(HistoryFile.NAME), floor.andThen(recovery));
         long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         return List.of(
-                new Judgement("all", floor.verdict(), millis),
-                new Judgement("all", recovery.verdict(), millis));
+                new ScopedVerdict("all", floor.verdict(), millis),
+                new ScopedVerdict("all", recovery.verdict(), millis));
     }
 
     private void show(Path into, RunFiles runFiles, RunRecord record, RunFiles.Shown shown)
@@ -108,7 +108,7 @@ final class RunReview {
         new Report(record, shown.calls(), shown.excerpts()).write(into).ifPresent(out::println);
     }
 
-    private void tell(List<Judgement> judgements) {
+    private void tell(List<ScopedVerdict> judgements) {
         int told = 0;
         for (var judgement : judgements) {
             var verdict = judgement.verdict();

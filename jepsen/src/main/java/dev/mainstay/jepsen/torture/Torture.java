@@ -1,16 +1,16 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.client.MainstayException;
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.arena.Capabilities;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
-import dev.mainstay.jepsen.disk.Emulation;
+import dev.mainstay.jepsen.disk.EmulatedDevices;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.mutant.Mutant;
 import dev.mainstay.jepsen.nemesis.Arena;
 import dev.mainstay.jepsen.nemesis.Nemeses;
 import dev.mainstay.jepsen.nemesis.Nemesis;
-import dev.mainstay.jepsen.report.Judgement;
+import dev.mainstay.jepsen.report.ScopedVerdict;
 import dev.mainstay.jepsen.workload.Workload;
 import dev.mainstay.jepsen.workload.Workloads;
 import java.io.IOException;
@@ -30,19 +30,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One whole run as the command makes it: a cluster, the [Runner] on it, the folder, the verdicts.
-/// On its caller's thread; [#stop] may be called by any.
+/// One whole run as the command makes it: a cluster, the [RunDriver] on it, the folder, the
+/// verdicts. On its caller's thread; [#stop] may be called by any.
 final class Torture {
 
     private static final Duration LOOK_UP = Duration.ofSeconds(10);
     private static final Duration BUILD = Duration.ofMinutes(10);
 
-    private final Wish wish;
+    private final RunOptions wish;
     private final PrintStream out;
     private final Instant begin = Instant.now();
-    private final AtomicReference<Runner> running = new AtomicReference<>();
+    private final AtomicReference<RunDriver> running = new AtomicReference<>();
 
-    Torture(Wish wish, PrintStream out) {
+    Torture(RunOptions wish, PrintStream out) {
         this.wish = wish;
         this.out = out;
     }
@@ -84,20 +84,20 @@ final class Torture {
     }
 
     /// A line of its own, for those who look for its beginning.
-    static String sentence(Mutant mutant, Collection<Judgement> judgements) {
-        return Suspicion.confirmed(judgements, mutant.anomalies())
+    static String sentence(Mutant mutant, Collection<ScopedVerdict> judgements) {
+        return EarlyChecker.confirmed(judgements, mutant.anomalies())
                         .map(anomaly -> "convicted of " + anomaly)
                         .orElse("not convicted of any of " + mutant.anomalies())
                 + ": mutant "
                 + mutant.name();
     }
 
-    private Runner.Ran onThrowAway(List<Workload> workloads)
+    private RunDriver.Ran onThrowAway(List<Workload> workloads)
             throws IOException, InterruptedException, Refused {
         var plan = LocalArena.builder().nodes(wish.nodes()).wires(wish.wires());
         wish.settings().forEach(plan::setting);
-        if (ImaginedArena.withoutEmulation().isEmpty()) {
-            Emulation.under(plan, Emulation.Names.ORDERED);
+        if (DryRunArena.withoutEmulation().isEmpty()) {
+            EmulatedDevices.under(plan, EmulatedDevices.Names.ORDERED);
         }
         if (wish.mutant().isPresent()) {
             var classes = wish.folder().resolve("mutant");
@@ -109,37 +109,40 @@ final class Torture {
         plan.ifItCannotStart(arena -> {
             var _ = Journals.keep(arena, wish.folder());
         });
-        var task = task(workloads, Nemeses.standard().named(wish.nemeses()), TheirKeys.ROOT);
+        var task =
+                task(workloads, Nemeses.standard().named(wish.nemeses()), ExternalClusterKeys.ROOT);
         return closing(plan.start(), arena -> run(arena, task));
     }
 
     interface Job {
-        Runner.Ran on(Arena arena) throws IOException, InterruptedException, Refused;
+        RunDriver.Ran on(Arena arena) throws IOException, InterruptedException, Refused;
     }
 
     /// Does the job and closes the arena. What the run found stands, whatever is left lying about.
-    static Runner.Ran closing(Arena open, Job job)
+    static RunDriver.Ran closing(Arena open, Job job)
             throws IOException, InterruptedException, Refused {
-        Runner.@Nullable Ran ran = null;
+        RunDriver.@Nullable Ran ran = null;
         try (var arena = open) {
             ran = job.on(arena);
         } catch (IOException e) {
             if (ran == null) {
                 throw e;
             }
-            ran.findings().notCleanedUp(Reasons.of(e));
+            ran.findings().notCleanedUp(ErrorSummary.of(e));
         }
         return ran;
     }
 
-    private Runner.Ran onTheirs(List<Workload> workloads)
+    private RunDriver.Ran onTheirs(List<Workload> workloads)
             throws IOException, InterruptedException, Refused {
         var timing = wish.timing();
         // Theirs may hold keys of any name, also of a run with a folder of the same one.
         var number = ThreadLocalRandom.current().nextInt(1 << 16);
-        var prefix = "%s%s-%04x/".formatted(TheirKeys.ROOT, wish.folder().getFileName(), number);
+        var prefix =
+                "%s%s-%04x/"
+                        .formatted(ExternalClusterKeys.ROOT, wish.folder().getFileName(), number);
         try (var clients = Clients.connect(wish.endpoints(), timing.call());
-                var arena = new RunningCluster(wish.endpoints(), clients.database())) {
+                var arena = new ExternalCluster(wish.endpoints(), clients.database())) {
             var silent = arena.awaitServing(Duration.ofSeconds(5));
             if (!silent.isEmpty()) {
                 throw Refused.here(
@@ -158,7 +161,7 @@ final class Torture {
 
     private void tellOtherKeys(Clients clients) throws InterruptedException {
         try {
-            var folders = TheirKeys.folders(clients.database());
+            var folders = ExternalClusterKeys.folders(clients.database());
             if (!folders.isEmpty()) {
                 out.println("keys of other runs, which may be under way: " + folders);
             }
@@ -169,14 +172,14 @@ final class Torture {
 
     private void removeKeys(Clients clients, String prefix) throws InterruptedException {
         try {
-            TheirKeys.remove(clients.database(), prefix);
+            ExternalClusterKeys.remove(clients.database(), prefix);
         } catch (MainstayException e) {
             out.println("could not remove the keys under " + prefix + ": " + e.getMessage());
         }
     }
 
-    private Task task(List<Workload> workloads, List<Nemesis> nemeses, String prefix) {
-        return new Task(
+    private RunPlan task(List<Workload> workloads, List<Nemesis> nemeses, String prefix) {
+        return new RunPlan(
                 workloads,
                 nemeses,
                 wish.timing(),
@@ -185,16 +188,16 @@ final class Torture {
                 wish.isOwnCluster() ? EqualMembers::check : EqualMembers::checkBusy);
     }
 
-    private Runner.Ran run(Arena arena, Task task)
+    private RunDriver.Ran run(Arena arena, RunPlan task)
             throws IOException, InterruptedException, Refused {
         tellLeftOut(arena, task.nemeses());
         // Already now: a run that is killed is known by it.
         RunFolder.write(wish.folder(), about(Map.of()));
-        var runner = new Runner(arena, task, wish.folder());
+        var runner = new RunDriver(arena, task, wish.folder());
         running.set(runner);
         var wanted = wish.mutant().map(Mutant::anomalies).orElse(List.of());
         try (var _ = Progress.of(runner, out);
-                var _ = Suspicion.of(wish.folder(), task.workloads(), wanted, runner::stop)) {
+                var _ = EarlyChecker.of(wish.folder(), task.workloads(), wanted, runner::stop)) {
             return runner.run();
         }
     }
@@ -252,7 +255,7 @@ final class Torture {
 
     /// The product's jars must be those of the present sources.
     private static void build() throws IOException, Refused {
-        var ran = Command.run(List.of(program(), "--version"), BUILD);
+        var ran = ExternalCommand.run(List.of(program(), "--version"), BUILD);
         if (!ran.succeeded()) {
             throw Refused.here("bin/mainstay --version: " + ran.out() + ran.err());
         }
@@ -287,7 +290,7 @@ final class Torture {
     /// What a program says; empty if it is not there or fails: nothing depends on it.
     private static String ask(String... line) {
         try {
-            var ran = Command.run(List.of(line), LOOK_UP);
+            var ran = ExternalCommand.run(List.of(line), LOOK_UP);
             return ran.succeeded() ? ran.out().strip().replace('\n', ' ') : "";
         } catch (IOException e) {
             return "";
@@ -295,14 +298,14 @@ final class Torture {
     }
 
     /// What this machine allows, and what of the wished could be done.
-    private Map<String, String> capabilities(Runner.Ran ran) {
+    private Map<String, String> capabilities(RunDriver.Ran ran) {
         var capabilities = new LinkedHashMap<String, String>();
         if (wish.isOwnCluster()) {
             for (var row : Capabilities.probe().rows()) {
                 capabilities.put(row.name(), row.obstacle().orElse(""));
             }
             capabilities.put(
-                    "disks and clocks (preloaded)", ImaginedArena.withoutEmulation().orElse(""));
+                    "disks and clocks (preloaded)", DryRunArena.withoutEmulation().orElse(""));
         }
         for (var nemesis : Nemeses.standard().named(wish.nemeses())) {
             var name = Nemeses.name(nemesis);

@@ -4,8 +4,8 @@ import dev.mainstay.jepsen.cluster.arena.ArenaBuilder.Wires;
 import dev.mainstay.jepsen.cluster.link.NamespaceWiring;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.mutant.Mutant;
+import dev.mainstay.jepsen.nemesis.FaultPace;
 import dev.mainstay.jepsen.nemesis.Nemeses;
-import dev.mainstay.jepsen.nemesis.Pace;
 import dev.mainstay.jepsen.workload.Workload;
 import dev.mainstay.jepsen.workload.Workloads;
 import java.io.IOException;
@@ -177,11 +177,11 @@ final class TortureCommand implements Callable<Integer> {
         return result.isValid() ? 0 : INVALID;
     }
 
-    private Wish wish() throws IOException, Refused {
+    private RunOptions wish() throws IOException, Refused {
         var planted = planted();
         long number = seed == null ? ThreadLocalRandom.current().nextLong(1, 1_000_000) : seed;
         var time = time(planted);
-        return new Wish(
+        return new RunOptions(
                 wishedWorkloads(planted),
                 wishedNemeses(planted),
                 time,
@@ -260,11 +260,12 @@ final class TortureCommand implements Callable<Integer> {
 
     private String checkedPace(Duration time) throws Refused {
         if (pace == null) {
-            return Pace.usual(time);
+            return FaultPace.usual(time);
         }
-        if (Pace.named(pace).isEmpty()) {
+        if (FaultPace.named(pace).isEmpty()) {
             throw Refused.usage(
-                    "--pace is one of %s, not %s".formatted(String.join(", ", Pace.names()), pace));
+                    "--pace is one of %s, not %s"
+                            .formatted(String.join(", ", FaultPace.names()), pace));
         }
         return pace;
     }

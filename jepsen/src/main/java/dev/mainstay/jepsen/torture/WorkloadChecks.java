@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.checker.Checker;
-import dev.mainstay.jepsen.checker.Verdict;
-import dev.mainstay.jepsen.history.History;
-import dev.mainstay.jepsen.report.Judgement;
+import dev.mainstay.jepsen.checker.CheckerVerdict;
+import dev.mainstay.jepsen.history.RunHistory;
+import dev.mainstay.jepsen.report.ScopedVerdict;
 import dev.mainstay.jepsen.workload.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -31,15 +31,15 @@ final class WorkloadChecks {
         return Math.round(SECONDS_PER_GIGABYTE * (heapBytes / (double) (1 << 30)));
     }
 
-    static List<Judgement> judge(RunFiles runFiles, List<Workload> workloads)
+    static List<ScopedVerdict> judge(RunFiles runFiles, List<Workload> workloads)
             throws IOException, InterruptedException {
         var atATime = runFiles.eventsMax() > EVENTS_OF_TWO ? 1 : 2;
         try (var threads = Executors.newFixedThreadPool(atATime)) {
-            var asked = new ArrayList<Future<List<Judgement>>>();
+            var asked = new ArrayList<Future<List<ScopedVerdict>>>();
             for (var workload : workloads) {
                 asked.add(threads.submit(() -> judge(runFiles, workload)));
             }
-            var judgements = new ArrayList<Judgement>();
+            var judgements = new ArrayList<ScopedVerdict>();
             try {
                 for (var answer : asked) {
                     judgements.addAll(answer.get());
@@ -54,24 +54,25 @@ final class WorkloadChecks {
         }
     }
 
-    private static List<Judgement> judge(RunFiles runFiles, Workload workload) throws IOException {
+    private static List<ScopedVerdict> judge(RunFiles runFiles, Workload workload)
+            throws IOException {
         var history = runFiles.of(workload.name());
-        var judgements = new ArrayList<Judgement>();
+        var judgements = new ArrayList<ScopedVerdict>();
         for (var checker : workload.checkers()) {
             long begin = System.nanoTime();
             var verdict = judge(checker, history);
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-            judgements.add(new Judgement(workload.name(), verdict, millis));
+            judgements.add(new ScopedVerdict(workload.name(), verdict, millis));
         }
         return judgements;
     }
 
-    private static Verdict judge(Checker checker, History history) {
+    private static CheckerVerdict judge(Checker checker, RunHistory history) {
         try {
             return checker.check(history);
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return Verdict.unknown(
-                    checker.name(), "the checker failed: " + Reasons.of(e), Map.of());
+            return CheckerVerdict.unknown(
+                    checker.name(), "the checker failed: " + ErrorSummary.of(e), Map.of());
         }
     }
 }

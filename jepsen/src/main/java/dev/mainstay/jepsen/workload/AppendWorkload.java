@@ -10,12 +10,12 @@ import dev.mainstay.client.Transaction;
 import dev.mainstay.client.TransactionResult;
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
-import dev.mainstay.jepsen.checker.Level;
+import dev.mainstay.jepsen.checker.IsolationLevel;
 import dev.mainstay.jepsen.checker.ListAppend;
 import dev.mainstay.jepsen.checker.RevisionFloor;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.OpFailure;
 import dev.mainstay.jepsen.workload.ListSteps.Step;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,11 +47,11 @@ final class AppendWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) {}
+    public void begin(WorkloadTarget site) {}
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < 2 * site.nodes(); i++) {
             var client = place.client();
@@ -64,11 +64,12 @@ final class AppendWorkload implements Workload {
         return workers;
     }
 
-    private void transact(Place place, Client client, int node, RandomGenerator random)
+    private void transact(
+            WorkloadScope place, RecordingClient client, int node, RandomGenerator random)
             throws InterruptedException {
         var steps = lists.next(random);
         var isReadOnly = steps.stream().noneMatch(Step::isAppend);
-        var about = Place.at(node, isReadOnly ? "strict" : "");
+        var about = WorkloadScope.at(node, isReadOnly ? "strict" : "");
         var question = new Question("txn", ListSteps.asked(steps), about);
         var body = new Body(place, place.pinned(node), steps);
         if (isReadOnly) {
@@ -78,25 +79,25 @@ final class AppendWorkload implements Workload {
         }
     }
 
-    private record Done(Reply reply) {
+    private record Done(ReplyEvents reply) {
 
         static Done committed(List<Object> tree, long revision) {
-            return new Done(Reply.ok(tree, revision));
+            return new Done(ReplyEvents.ok(tree, revision));
         }
 
-        static Done declined(Failure why) {
-            return new Done(new Reply.Declined(why));
+        static Done declined(OpFailure why) {
+            return new Done(new ReplyEvents.Declined(why));
         }
     }
 
-    private static final Failure CONFLICT =
-            new Failure(Failure.Kind.CONFLICT, "others were always faster");
+    private static final OpFailure CONFLICT =
+            new OpFailure(OpFailure.Kind.CONFLICT, "others were always faster");
 
     /// A list as one revision held it.
     private record Version(List<Long> elements, long modRevision) {}
 
     /// One transaction, tried again while others are faster: an attempt that lost had no effect.
-    private record Body(Place place, Database database, List<Step> steps) {
+    private record Body(WorkloadScope place, Database database, List<Step> steps) {
 
         Done run() throws InterruptedException {
             for (var attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
@@ -116,7 +117,7 @@ final class AppendWorkload implements Workload {
                 revision = read(state);
             } catch (MainstayException e) {
                 // Nothing was sent that could change anything.
-                return Optional.of(Done.declined(Attempt.ofRead(e).failure()));
+                return Optional.of(Done.declined(FailedCalls.ofRead(e).failure()));
             }
             return commit(state, revision);
         }
@@ -131,9 +132,9 @@ final class AppendWorkload implements Workload {
                     var longer = new ArrayList<>(now);
                     longer.add(step.element());
                     changed.put(step.key(), longer);
-                    tree.add(Reply.tree("append", step.key(), step.element()));
+                    tree.add(ReplyEvents.tree("append", step.key(), step.element()));
                 } else {
-                    tree.add(Reply.tree("r", step.key(), List.copyOf(now)));
+                    tree.add(ReplyEvents.tree("r", step.key(), List.copyOf(now)));
                 }
             }
             if (changed.isEmpty()) {
@@ -207,14 +208,15 @@ final class AppendWorkload implements Workload {
 
     /// Reads all keys that ever were, the newest ones at every node.
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var place = new Place(site, name());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var place = new WorkloadScope(site, name());
         var client = place.client();
         readAll(place, client, lists.allKeys(), 1);
         readAll(place, client, lists.liveKeys(), site.nodes());
     }
 
-    private static void readAll(Place place, Client client, List<Long> keys, int nodes)
+    private static void readAll(
+            WorkloadScope place, RecordingClient client, List<Long> keys, int nodes)
             throws InterruptedException {
         for (var from = 0; from < keys.size(); from += KEYS_PER_FINAL_READ) {
             var to = Math.min(keys.size(), from + KEYS_PER_FINAL_READ);
@@ -223,8 +225,9 @@ final class AppendWorkload implements Workload {
                 var node = (from + i) % place.site().nodes();
                 var body = new Body(place, place.pinned(node), steps);
                 var question =
-                        new Question("txn", ListSteps.asked(steps), Place.at(node, "strict"));
-                Client.insist(() -> client.read(question, body::run, Done::reply));
+                        new Question(
+                                "txn", ListSteps.asked(steps), WorkloadScope.at(node, "strict"));
+                RecordingClient.insist(() -> client.read(question, body::run, Done::reply));
             }
         }
     }
@@ -232,7 +235,7 @@ final class AppendWorkload implements Workload {
     @Override
     public List<Checker> checkers() {
         return List.of(
-                new ListAppend(Level.STRICT_SERIALIZABLE),
+                new ListAppend(IsolationLevel.STRICT_SERIALIZABLE),
                 new RevisionFloor(),
                 Availability.ofCalls());
     }

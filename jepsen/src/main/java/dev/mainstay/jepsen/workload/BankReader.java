@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.workload;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
@@ -13,20 +13,24 @@ import java.util.function.Function;
 /// new client: only one connection promises that time goes forwards.
 final class BankReader implements Worker {
 
-    private static final Attempt NO_LEADER =
-            new Attempt(
+    private static final FailedCalls NO_LEADER =
+            new FailedCalls(
                     Event.Type.FAIL,
-                    new Failure(Failure.Kind.NOT_SENT, "the node does not lead any more"));
+                    new OpFailure(OpFailure.Kind.NOT_SENT, "the node does not lead any more"));
 
-    private final Place place;
+    private final WorkloadScope place;
     private final BankTables tables;
-    private final About about;
+    private final CallMetadata about;
     private final double perSecond;
     private final SqlLink link;
-    private Client client;
+    private RecordingClient client;
 
     private BankReader(
-            Place place, BankTables tables, About about, SqlLink link, double perSecond) {
+            WorkloadScope place,
+            BankTables tables,
+            CallMetadata about,
+            SqlLink link,
+            double perSecond) {
         this.place = place;
         this.tables = tables;
         this.about = about;
@@ -35,20 +39,21 @@ final class BankReader implements Worker {
         this.client = place.client();
     }
 
-    static BankReader ofLeader(Place place, BankTables tables, double perSecond) {
+    static BankReader ofLeader(WorkloadScope place, BankTables tables, double perSecond) {
         var link = SqlLink.toLeader(place.site(), Connection.TRANSACTION_READ_COMMITTED);
-        return new BankReader(place, tables, About.NOTHING.withMode("strict"), link, perSecond);
+        return new BankReader(
+                place, tables, CallMetadata.NOTHING.withMode("strict"), link, perSecond);
     }
 
     /// In the mode that is the default there, which promises at least as much.
-    static BankReader local(Place place, BankTables tables, int node, double perSecond) {
+    static BankReader local(WorkloadScope place, BankTables tables, int node, double perSecond) {
         var link = SqlLink.toNode(place.site(), node);
-        return new BankReader(place, tables, Place.at(node, "local"), link, perSecond);
+        return new BankReader(place, tables, WorkloadScope.at(node, "local"), link, perSecond);
     }
 
-    static BankReader strict(Place place, BankTables tables, int node, double perSecond) {
+    static BankReader strict(WorkloadScope place, BankTables tables, int node, double perSecond) {
         var link = SqlLink.toNode(place.site(), node, "ha.read_mode=strict");
-        return new BankReader(place, tables, Place.at(node, "strict"), link, perSecond);
+        return new BankReader(place, tables, WorkloadScope.at(node, "strict"), link, perSecond);
     }
 
     @Override
@@ -58,7 +63,7 @@ final class BankReader implements Worker {
 
     /// Answers the versions; empty if it failed.
     Optional<List<Long>> read() throws InterruptedException {
-        return ask("read", this::seen, seen -> Reply.tree(seen.balances(), seen.versions()))
+        return ask("read", this::seen, seen -> ReplyEvents.tree(seen.balances(), seen.versions()))
                 .map(BankTables.Seen::versions);
     }
 
@@ -76,7 +81,8 @@ final class BankReader implements Worker {
         return ask("ledger", () -> link.run(tables::ledger), rows -> rows);
     }
 
-    private <T> Optional<T> ask(String function, Client.Call<T> call, Function<T, Object> value)
+    private <T> Optional<T> ask(
+            String function, RecordingClient.Call<T> call, Function<T, Object> value)
             throws InterruptedException {
         if (!link.isOpen()) {
             client = place.client();
@@ -84,7 +90,7 @@ final class BankReader implements Worker {
         return client.read(
                 new Question(function, null, about),
                 call,
-                answer -> Reply.ok(value.apply(answer), 0));
+                answer -> ReplyEvents.ok(value.apply(answer), 0));
     }
 
     @Override

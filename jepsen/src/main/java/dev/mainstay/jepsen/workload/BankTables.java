@@ -15,7 +15,7 @@ final class BankTables {
     private final String accounts;
     private final String ledger;
 
-    BankTables(Site site) {
+    BankTables(WorkloadTarget site) {
         // Short enough for a name, whatever the run's keys begin with.
         var run = Integer.toHexString(site.prefix().hashCode());
         this.accounts = "torture_accounts_" + run;
@@ -26,7 +26,7 @@ final class BankTables {
     record Order(long id, int from, int to, long amount) {
 
         Object tree(@Nullable Long fromVersion, @Nullable Long toVersion) {
-            return Reply.tree(id, (long) from, (long) to, amount, fromVersion, toVersion);
+            return ReplyEvents.tree(id, (long) from, (long) to, amount, fromVersion, toVersion);
         }
     }
 

@@ -3,8 +3,8 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.BankChecker;
 import dev.mainstay.jepsen.checker.Checker;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ final class BankWorkload implements Workload {
 
     /// Creates the tables, and waits until every node has them.
     @Override
-    public void begin(Site site) throws InterruptedException {
+    public void begin(WorkloadTarget site) throws InterruptedException {
         var tables = new BankTables(site);
         try (var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED)) {
             var _ =
@@ -73,8 +73,8 @@ final class BankWorkload implements Workload {
     }
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         var tables = new BankTables(site);
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
@@ -86,7 +86,7 @@ final class BankWorkload implements Workload {
         return workers;
     }
 
-    private Worker teller(Place place, BankTables tables, int who) {
+    private Worker teller(WorkloadScope place, BankTables tables, int who) {
         var client = place.client();
         var random = place.random(who);
         var link = SqlLink.ofWriter(place.site(), who, Connection.TRANSACTION_READ_COMMITTED);
@@ -94,7 +94,8 @@ final class BankWorkload implements Workload {
                 TRANSFERS_PER_SECOND, () -> transfer(tables, client, link, random), link::close);
     }
 
-    private void transfer(BankTables tables, Client client, SqlLink link, RandomGenerator random)
+    private void transfer(
+            BankTables tables, RecordingClient client, SqlLink link, RandomGenerator random)
             throws InterruptedException {
         var from = random.nextInt(ACCOUNTS);
         var to = (from + random.nextInt(1, ACCOUNTS)) % ACCOUNTS;
@@ -103,15 +104,15 @@ final class BankWorkload implements Workload {
         var locksFirst = random.nextBoolean();
         var _ =
                 client.write(
-                        new Question("transfer", order.tree(null, null), About.NOTHING),
+                        new Question("transfer", order.tree(null, null), CallMetadata.NOTHING),
                         () -> link.run(c -> tables.transfer(c, order, locksFirst)),
-                        done -> Reply.ok(done, 0));
+                        done -> ReplyEvents.ok(done, 0));
     }
 
     /// What the leader shows must come to every node; then each shows its ledger.
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var place = new Place(site, name());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var place = new WorkloadScope(site, name());
         var tables = new BankTables(site);
         List<Long> last;
         try (var leader = BankReader.ofLeader(place, tables, 1)) {

@@ -10,8 +10,8 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.Linearizability;
 import dev.mainstay.jepsen.checker.RegisterModel;
 import dev.mainstay.jepsen.checker.RevisionFloor;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,11 +42,11 @@ final class CasWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) {}
+    public void begin(WorkloadTarget site) {}
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < 2 * site.nodes(); i++) {
             var client = place.client();
@@ -59,17 +59,21 @@ final class CasWorkload implements Workload {
     }
 
     /// Reads a key, then changes what it saw, or deletes it.
-    private void step(Place place, Client client, int node, RandomGenerator random)
+    private void step(WorkloadScope place, RecordingClient client, int node, RandomGenerator random)
             throws InterruptedException {
         var key = keys.next(random);
         var seen = RegisterWorkload.read(place, client, node, key);
         var isPinned = random.nextBoolean();
         var database = isPinned ? place.pinned(node) : place.site().database();
-        var writer = new Writer(client, database, isPinned ? Place.at(node, "") : About.NOTHING);
+        var writer =
+                new Writer(
+                        client,
+                        database,
+                        isPinned ? WorkloadScope.at(node, "") : CallMetadata.NOTHING);
         if (random.nextInt(100) < DELETES_PERCENT) {
             delete(writer, place.key(key), key);
         } else if (seen.isPresent()) {
-            var change = new Change(place.key(key), key, Place.valueOf(seen.get()));
+            var change = new Change(place.key(key), key, WorkloadScope.valueOf(seen.get()));
             cas(
                     writer,
                     change,
@@ -77,7 +81,7 @@ final class CasWorkload implements Workload {
         }
     }
 
-    private record Writer(Client client, Database database, About about) {}
+    private record Writer(RecordingClient client, Database database, CallMetadata about) {}
 
     private record Change(String name, long key, long old) {
 
@@ -89,12 +93,12 @@ final class CasWorkload implements Workload {
     }
 
     private static Compare byRevision(Change change, RangeResult seen) {
-        return Compare.modRevision(change.name()).equalTo(Place.modRevisionOf(seen));
+        return Compare.modRevision(change.name()).equalTo(WorkloadScope.modRevisionOf(seen));
     }
 
     private void cas(Writer writer, Change change, Compare condition) throws InterruptedException {
         var value = values.incrementAndGet();
-        var tree = Reply.tree(change.key(), Reply.tree(change.old(), value));
+        var tree = ReplyEvents.tree(change.key(), ReplyEvents.tree(change.old(), value));
         var put = Operation.put(change.name(), Long.toString(value));
         var done =
                 writer.client()
@@ -105,29 +109,29 @@ final class CasWorkload implements Workload {
                                                 .transaction(Transaction.when(condition).then(put)),
                                 result ->
                                         result.succeeded()
-                                                ? Reply.ok(tree, result.revision())
-                                                : Reply.differs());
+                                                ? ReplyEvents.ok(tree, result.revision())
+                                                : ReplyEvents.differs());
         if (done.isEmpty()) {
             keys.unknown(change.key());
         }
     }
 
     private void delete(Writer writer, String name, long key) throws InterruptedException {
-        var tree = Reply.tree(key, 0L);
+        var tree = ReplyEvents.tree(key, 0L);
         var done =
                 writer.client()
                         .write(
                                 new Question("write", tree, writer.about()),
                                 () -> writer.database().delete(name),
-                                result -> Reply.ok(tree, result.revision()));
+                                result -> ReplyEvents.ok(tree, result.revision()));
         if (done.isEmpty()) {
             keys.unknown(key);
         }
     }
 
     @Override
-    public void finish(Site site) throws InterruptedException {
-        RegisterWorkload.finalReads(new Place(site, name()), keys);
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        RegisterWorkload.finalReads(new WorkloadScope(site, name()), keys);
     }
 
     @Override

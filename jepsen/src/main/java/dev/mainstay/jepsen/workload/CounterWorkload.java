@@ -20,8 +20,8 @@ import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.CounterChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,13 +64,13 @@ final class CounterWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) {}
+    public void begin(WorkloadTarget site) {}
 
     @Override
-    public List<Worker> workers(Site site) {
+    public List<Worker> workers(WorkloadTarget site) {
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < 2 * site.nodes(); i++) {
-            var hand = new Hand(new Place(site, name()), i);
+            var hand = new Hand(new WorkloadScope(site, name()), i);
             workers.add(new SteppingWorker(STEPS_PER_SECOND, hand::step, hand::close));
         }
         return workers;
@@ -86,12 +86,12 @@ final class CounterWorkload implements Workload {
     /// One client. For one thread.
     private final class Hand {
 
-        private final Place place;
-        private final Client client;
+        private final WorkloadScope place;
+        private final RecordingClient client;
         private final RandomGenerator random;
         private final List<RawNode> nodes;
 
-        Hand(Place place, int who) {
+        Hand(WorkloadScope place, int who) {
             this.place = place;
             client = place.client();
             random = place.random(who);
@@ -138,18 +138,18 @@ final class CounterWorkload implements Workload {
             }
             var id = ids.incrementAndGet();
             var addition = new Addition(id / ADDITIONS_PER_COUNTER, id, transaction);
-            var tree = Reply.tree(addition.counter(), id);
-            var question = new Question("add", tree, About.NOTHING);
+            var tree = ReplyEvents.tree(addition.counter(), id);
+            var question = new Question("add", tree, CallMetadata.NOTHING);
             var isDone =
                     isRaw
                             ? client.write(
                                     question,
                                     () -> addRaw(addition),
-                                    answer -> Reply.ok(tree, answer))
+                                    answer -> ReplyEvents.ok(tree, answer))
                             : client.write(
                                     question,
                                     () -> addBySdk(addition),
-                                    answer -> Reply.ok(tree, answer));
+                                    answer -> ReplyEvents.ok(tree, answer));
             if (isDone.isPresent()) {
                 remember(addition);
             } else {
@@ -249,11 +249,13 @@ final class CounterWorkload implements Workload {
                     client.read(
                             new Question(
                                     "repeat",
-                                    Reply.tree(again.counter(), again.id(), null),
-                                    Place.at(node, "repeat")),
+                                    ReplyEvents.tree(again.counter(), again.id(), null),
+                                    WorkloadScope.at(node, "repeat")),
                             () -> send(again, node, true, timeout),
                             revision ->
-                                    Reply.ok(Reply.tree(again.counter(), again.id(), revision), 0));
+                                    ReplyEvents.ok(
+                                            ReplyEvents.tree(again.counter(), again.id(), revision),
+                                            0));
         }
 
         private Optional<Addition> oneOf(LinkedBlockingDeque<Addition> additions) {
@@ -281,12 +283,12 @@ final class CounterWorkload implements Workload {
             return client.read(
                     new Question(
                             "outcome",
-                            Reply.tree(addition.counter(), addition.id(), null, null),
-                            About.NOTHING.withMode("outcome")),
+                            ReplyEvents.tree(addition.counter(), addition.id(), null, null),
+                            CallMetadata.NOTHING.withMode("outcome")),
                     () -> place.site().database().outcome(addition.transaction()),
                     outcome ->
-                            Reply.ok(
-                                    Reply.tree(
+                            ReplyEvents.ok(
+                                    ReplyEvents.tree(
                                             addition.counter(),
                                             addition.id(),
                                             name(outcome.state()),
@@ -304,11 +306,14 @@ final class CounterWorkload implements Workload {
 
         private Optional<RangeResult> read(int node, long counter) throws InterruptedException {
             return client.read(
-                    new Question("read", Reply.tree(counter, null), Place.at(node, "strict")),
+                    new Question(
+                            "read",
+                            ReplyEvents.tree(counter, null),
+                            WorkloadScope.at(node, "strict")),
                     () -> place.pinned(node).get(counterKey(counter), ReadMode.strict()),
                     found ->
-                            Reply.ok(
-                                    Reply.tree(
+                            ReplyEvents.ok(
+                                    ReplyEvents.tree(
                                             counter,
                                             found.entry().map(KeyValue::version).orElse(0L)),
                                     found.revision()));
@@ -318,16 +323,21 @@ final class CounterWorkload implements Workload {
             var range = KeyRange.prefix(additionsKey(counter));
             var options = RangeOptions.DEFAULT.keysOnly().mode(ReadMode.strict());
             return client.read(
-                    new Question("details", Reply.tree(counter, null), Place.at(node, "strict")),
+                    new Question(
+                            "details",
+                            ReplyEvents.tree(counter, null),
+                            WorkloadScope.at(node, "strict")),
                     () -> place.pinned(node).getAll(range, options),
                     found ->
-                            Reply.ok(
-                                    Reply.tree(counter, times(found.entries())), found.revision()));
+                            ReplyEvents.ok(
+                                    ReplyEvents.tree(counter, times(found.entries())),
+                                    found.revision()));
         }
 
         private static List<Object> times(List<KeyValue> entries) {
             List<Object> times = new ArrayList<>();
-            entries.forEach(entry -> times.add(Reply.tree(Place.lastOf(entry), entry.version())));
+            entries.forEach(entry ->
+                    times.add(ReplyEvents.tree(WorkloadScope.lastOf(entry), entry.version())));
             return times;
         }
 
@@ -343,12 +353,12 @@ final class CounterWorkload implements Workload {
             for (var counter = 0L; counter <= last; counter++) {
                 var which = counter;
                 var node = (int) (counter % nodes.size());
-                Client.insist(() -> read(node, which));
-                Client.insist(() -> details(node, which));
+                RecordingClient.insist(() -> read(node, which));
+                RecordingClient.insist(() -> details(node, which));
             }
             for (var node = 0; node < nodes.size(); node++) {
                 var at = node;
-                Client.insist(() -> read(at, last));
+                RecordingClient.insist(() -> read(at, last));
             }
         }
 
@@ -358,8 +368,8 @@ final class CounterWorkload implements Workload {
     }
 
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var hand = new Hand(new Place(site, name()), 2 * site.nodes());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var hand = new Hand(new WorkloadScope(site, name()), 2 * site.nodes());
         try {
             hand.finish();
         } finally {

@@ -4,19 +4,19 @@ import com.google.protobuf.ByteString;
 import dev.mainstay.client.proto.PutRequest;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.RangeResponse;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.util.Optional;
 
 /// Registers as etcd's clients use them: one node's etcd API, without ids and second tries. For one
 /// thread.
 final class EtcdRegisters implements AutoCloseable {
 
-    private final Place place;
-    private final Client client;
+    private final WorkloadScope place;
+    private final RecordingClient client;
     private final int node;
     private final RawNode api;
 
-    EtcdRegisters(Place place, Client client, int node) {
+    EtcdRegisters(WorkloadScope place, RecordingClient client, int node) {
         this.place = place;
         this.client = client;
         this.node = node;
@@ -27,23 +27,26 @@ final class EtcdRegisters implements AutoCloseable {
     Optional<RangeResponse> read(long key) throws InterruptedException {
         var request = RangeRequest.newBuilder().setKey(name(key)).build();
         return client.read(
-                new Question("read", Reply.tree(key, null), Place.at(node, "strict")),
+                new Question("read", ReplyEvents.tree(key, null), WorkloadScope.at(node, "strict")),
                 () -> api.kv(place.site().callTimeout()).range(request),
-                found -> Reply.ok(Reply.tree(key, value(found)), found.getHeader().getRevision()));
+                found ->
+                        ReplyEvents.ok(
+                                ReplyEvents.tree(key, value(found)),
+                                found.getHeader().getRevision()));
     }
 
     /// Whether the put was acknowledged.
     boolean write(long key, long value) throws InterruptedException {
-        var tree = Reply.tree(key, value);
+        var tree = ReplyEvents.tree(key, value);
         var request =
                 PutRequest.newBuilder()
                         .setKey(name(key))
                         .setValue(ByteString.copyFromUtf8(Long.toString(value)))
                         .build();
         return client.write(
-                        new Question("write", tree, Place.at(node, "")),
+                        new Question("write", tree, WorkloadScope.at(node, "")),
                         () -> api.kv(place.site().callTimeout()).put(request),
-                        put -> Reply.ok(tree, put.getHeader().getRevision()))
+                        put -> ReplyEvents.ok(tree, put.getHeader().getRevision()))
                 .isPresent();
     }
 

@@ -6,7 +6,7 @@ import dev.mainstay.client.proto.LeaseGrantRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveRequest;
 import dev.mainstay.client.proto.LeaseKeepAliveResponse;
 import dev.mainstay.client.proto.LeaseRevokeRequest;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -39,8 +39,8 @@ final class LeaseHolder {
         ENDING
     }
 
-    private final Place place;
-    private final Client client;
+    private final WorkloadScope place;
+    private final RecordingClient client;
     private final RandomGenerator random;
     private final AtomicLong leases;
     private final List<RawNode> nodes;
@@ -52,7 +52,7 @@ final class LeaseHolder {
     private long renewAt;
     private long giveUpAt;
 
-    LeaseHolder(Place place, int who, AtomicLong leases) {
+    LeaseHolder(WorkloadScope place, int who, AtomicLong leases) {
         this.place = place;
         this.client = place.client();
         this.random = place.random(who);
@@ -92,9 +92,9 @@ final class LeaseHolder {
         var node = anyNode();
         var granted =
                 client.write(
-                        LeaseWorkload.question("grant", Reply.tree(lease, ttlSeconds)),
+                        LeaseWorkload.question("grant", ReplyEvents.tree(lease, ttlSeconds)),
                         () -> node.leases(timeout()).leaseGrant(request),
-                        answer -> Reply.ok(Reply.tree(lease, answer.getTTL()), 0));
+                        answer -> ReplyEvents.ok(ReplyEvents.tree(lease, answer.getTTL()), 0));
         if (granted.isPresent()) {
             renewalsLeft = random.nextInt(RENEWALS_MAX + 1);
             ttlSeconds = granted.get().getTTL();
@@ -114,13 +114,13 @@ final class LeaseHolder {
     }
 
     private void attach() throws InterruptedException {
-        var tree = Reply.tree(lease);
+        var tree = ReplyEvents.tree(lease);
         var options = PutOptions.DEFAULT.withLease(id());
         var attached =
                 client.write(
                         LeaseWorkload.question("attach", tree),
                         () -> place.site().database().put(key(), "", options),
-                        put -> Reply.ok(tree, put.revision()));
+                        put -> ReplyEvents.ok(tree, put.revision()));
         phase = attached.isPresent() ? Phase.ALIVE : Phase.NONE;
     }
 
@@ -151,30 +151,38 @@ final class LeaseHolder {
         var node = random.nextInt(nodes.size());
         var found =
                 client.read(
-                        new Question("look", Reply.tree(lease, null), Place.at(node, "strict")),
+                        new Question(
+                                "look",
+                                ReplyEvents.tree(lease, null),
+                                WorkloadScope.at(node, "strict")),
                         () -> place.pinned(node).get(key(), ReadMode.strict()),
-                        answer -> Reply.ok(Reply.tree(lease, answer.count()), answer.revision()));
+                        answer ->
+                                ReplyEvents.ok(
+                                        ReplyEvents.tree(lease, answer.count()),
+                                        answer.revision()));
         return found.isEmpty() || found.get().count() > 0;
     }
 
     private void revoke() throws InterruptedException {
-        var tree = Reply.tree(lease);
+        var tree = ReplyEvents.tree(lease);
         var request = LeaseRevokeRequest.newBuilder().setID(id()).build();
         var node = anyNode();
         var _ =
                 client.write(
                         LeaseWorkload.question("revoke", tree),
                         () -> node.leases(timeout()).leaseRevoke(request),
-                        _ -> Reply.ok(tree, 0));
+                        _ -> ReplyEvents.ok(tree, 0));
     }
 
     private void keepAlive() throws InterruptedException {
         var node = anyNode();
         var _ =
                 client.write(
-                        LeaseWorkload.question("keepalive", Reply.tree(lease, null)),
+                        LeaseWorkload.question("keepalive", ReplyEvents.tree(lease, null)),
                         () -> keepAliveOnce(node),
-                        answer -> Reply.ok(Reply.tree(lease, Math.max(0, answer.getTTL())), 0));
+                        answer ->
+                                ReplyEvents.ok(
+                                        ReplyEvents.tree(lease, Math.max(0, answer.getTTL())), 0));
     }
 
     /// One exchange over a stream of its own.

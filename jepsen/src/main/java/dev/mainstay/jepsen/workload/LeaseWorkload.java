@@ -5,8 +5,8 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.LeaseChecker;
 import dev.mainstay.jepsen.checker.LockChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,11 +37,11 @@ final class LeaseWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) {}
+    public void begin(WorkloadTarget site) {}
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         var who = 0;
         for (var i = 0; i < site.nodes(); i++) {
@@ -59,20 +59,20 @@ final class LeaseWorkload implements Workload {
     }
 
     /// Takes down who leads, as one node knows it.
-    private static Worker termWatcher(Place place, int node) {
+    private static Worker termWatcher(WorkloadScope place, int node) {
         var client = place.client();
         var database = place.pinned(node).withTimeout(TERM_TIMEOUT);
         return new SteppingWorker(
                 TERMS_PER_SECOND,
                 () -> {
-                    var about = Place.at(node, "");
+                    var about = WorkloadScope.at(node, "");
                     var _ =
                             client.read(
-                                    new Question("term", Reply.tree((Object) null), about),
+                                    new Question("term", ReplyEvents.tree((Object) null), about),
                                     () -> database.admin().status(),
                                     status ->
-                                            new Reply.Ok(
-                                                    Reply.tree(leader(status.leader())),
+                                            new ReplyEvents.Ok(
+                                                    ReplyEvents.tree(leader(status.leader())),
                                                     0,
                                                     status.term()));
                 });
@@ -83,7 +83,7 @@ final class LeaseWorkload implements Workload {
     }
 
     @Override
-    public void finish(Site site) {
+    public void finish(WorkloadTarget site) {
         // Every lease was looked at until it was gone, or runs out unseen.
     }
 
@@ -97,6 +97,6 @@ final class LeaseWorkload implements Workload {
     }
 
     static Question question(String function, Object value) {
-        return new Question(function, value, About.NOTHING);
+        return new Question(function, value, CallMetadata.NOTHING);
     }
 }

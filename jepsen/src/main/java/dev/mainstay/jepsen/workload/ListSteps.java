@@ -54,8 +54,8 @@ final class ListSteps {
         for (var step : steps) {
             tree.add(
                     step.isAppend()
-                            ? Reply.tree("append", step.key(), step.element())
-                            : Reply.tree("r", step.key(), null));
+                            ? ReplyEvents.tree("append", step.key(), step.element())
+                            : ReplyEvents.tree("r", step.key(), null));
         }
         return List.copyOf(tree);
     }

@@ -6,7 +6,7 @@ import dev.mainstay.client.Lock;
 import dev.mainstay.client.MainstayException;
 import dev.mainstay.client.Operation;
 import dev.mainstay.client.Transaction;
-import dev.mainstay.jepsen.history.Failure;
+import dev.mainstay.jepsen.history.OpFailure;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -21,8 +21,8 @@ final class LockHolder {
     private static final int WRITES_MAX = 5;
     private static final int STALE_WRITES = 3;
 
-    private final Place place;
-    private final Client client;
+    private final WorkloadScope place;
+    private final RecordingClient client;
     private final RandomGenerator random;
     private final long number;
 
@@ -34,7 +34,7 @@ final class LockHolder {
 
     private record Held(Lease lease, Lock lock) {}
 
-    LockHolder(Place place, int who, long number) {
+    LockHolder(WorkloadScope place, int who, long number) {
         this.place = place;
         this.client = place.client();
         this.random = place.random(who);
@@ -79,7 +79,7 @@ final class LockHolder {
         }
         var lock =
                 client.write(
-                                LeaseWorkload.question("acquire", Reply.tree(number, null)),
+                                LeaseWorkload.question("acquire", ReplyEvents.tree(number, null)),
                                 () -> database().lock(place.key("lock/" + number), lease, PATIENCE),
                                 this::reply)
                         .flatMap(taken -> taken);
@@ -89,15 +89,15 @@ final class LockHolder {
         return lock.map(taken -> new Held(lease, taken));
     }
 
-    private Reply reply(Optional<Lock> taken) {
+    private ReplyEvents reply(Optional<Lock> taken) {
         return taken.isPresent()
-                ? Reply.ok(Reply.tree(number, taken.get().token()), 0)
-                : Reply.declined(Failure.Kind.REFUSED, "not free in time");
+                ? ReplyEvents.ok(ReplyEvents.tree(number, taken.get().token()), 0)
+                : ReplyEvents.declined(OpFailure.Kind.REFUSED, "not free in time");
     }
 
     private void write(Held by) throws InterruptedException {
         var value = ++writes;
-        var tree = Reply.tree(number, by.lock().token(), value);
+        var tree = ReplyEvents.tree(number, by.lock().token(), value);
         var put = Operation.put(place.key("fenced/" + number), Long.toString(value));
         var _ =
                 client.write(
@@ -105,13 +105,13 @@ final class LockHolder {
                         () -> database().transaction(Transaction.when(by.lock().held()).then(put)),
                         result ->
                                 result.succeeded()
-                                        ? Reply.ok(tree, result.revision())
-                                        : Reply.differs());
+                                        ? ReplyEvents.ok(tree, result.revision())
+                                        : ReplyEvents.differs());
     }
 
     /// By release, by revoking its lease, or by letting that run out.
     private void giveUp(Held mine) throws InterruptedException {
-        var tree = Reply.tree(number, mine.lock().token());
+        var tree = ReplyEvents.tree(number, mine.lock().token());
         switch (random.nextInt(3)) {
             case 0 -> {
                 var release =
@@ -121,7 +121,7 @@ final class LockHolder {
                         client.write(
                                 LeaseWorkload.question("release", tree),
                                 () -> database().transaction(release),
-                                result -> Reply.ok(tree, result.revision()));
+                                result -> ReplyEvents.ok(tree, result.revision()));
                 mine.lease().stopRenewing();
             }
             case 1 -> {
@@ -132,7 +132,7 @@ final class LockHolder {
                                     mine.lease().revoke();
                                     return tree;
                                 },
-                                _ -> Reply.ok(tree, 0));
+                                _ -> ReplyEvents.ok(tree, 0));
             }
             default -> mine.lease().stopRenewing();
         }

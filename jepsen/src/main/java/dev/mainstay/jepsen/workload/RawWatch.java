@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 /// queue, one other thread does the rest.
 final class RawWatch implements WatchSource {
 
-    private final Place place;
+    private final WorkloadScope place;
     private final boolean hasPrevious;
     private final RawNode node;
     private final StreamObserver<WatchRequest> requests;
@@ -30,7 +30,8 @@ final class RawWatch implements WatchSource {
     private final LinkedBlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final long createdRevision;
 
-    RawWatch(Place place, int node, long start, boolean hasPrevious) throws InterruptedException {
+    RawWatch(WorkloadScope place, int node, long start, boolean hasPrevious)
+            throws InterruptedException {
         this.place = place;
         this.hasPrevious = hasPrevious;
         this.node = new RawNode(place.site().endpoints().get(node));
@@ -116,14 +117,14 @@ final class RawWatch implements WatchSource {
         var last = 0L;
         for (var event : events) {
             if (event.getKv().getModRevision() != revision) {
-                batches.add(Reply.tree(revision, List.copyOf(batch)));
+                batches.add(ReplyEvents.tree(revision, List.copyOf(batch)));
                 batch.clear();
                 revision = event.getKv().getModRevision();
             }
             batch.add(tree(event));
             last = Math.max(last, revision);
         }
-        batches.add(Reply.tree(revision, List.copyOf(batch)));
+        batches.add(ReplyEvents.tree(revision, List.copyOf(batch)));
         return new Answer(last, List.copyOf(batches));
     }
 
@@ -132,8 +133,8 @@ final class RawWatch implements WatchSource {
         var name = key.startsWith(place.root()) ? key.substring(place.root().length()) : key;
         var previous = hasPrevious ? previous(event) : -1;
         return event.getType() == Event.EventType.DELETE
-                ? Reply.tree("delete", name, 0L, 0L, 0L, previous)
-                : Reply.tree(
+                ? ReplyEvents.tree("delete", name, 0L, 0L, 0L, previous)
+                : ReplyEvents.tree(
                         "put",
                         name,
                         number(event.getKv().getValue()),

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// The SQL of [SqlReadsWorkload]: keys, and one row that counts all writes. Immutable.
 final class ReadsTables {
 
-    private final Site site;
+    private final WorkloadTarget site;
     private final String count;
     private final String keys;
 
-    ReadsTables(Site site) {
+    ReadsTables(WorkloadTarget site) {
         this.site = site;
         count = SqlText.name(site, "count");
         keys = SqlText.name(site, "keys");
@@ -65,7 +65,7 @@ final class ReadsTables {
         List<Object> rows = new ArrayList<>();
         for (var row : found) {
             if (row.get(2) != null) {
-                rows.add(Reply.tree("k" + row.get(2), row.get(3), row.get(4)));
+                rows.add(ReplyEvents.tree("k" + row.get(2), row.get(3), row.get(4)));
             }
         }
         return new Seen(known(found.getFirst().get(0)), known(found.getFirst().get(1)), rows);

@@ -10,8 +10,8 @@ import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.ReadModesChecker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,13 +43,13 @@ final class ReadsWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) {}
+    public void begin(WorkloadTarget site) {}
 
     /// Per node one that reads in the modes of nodes; two that write; one session that roams, and
     /// one that goes from node to node with its token.
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
             var reader = new Hand(place, node, "reader" + node);
@@ -73,14 +73,14 @@ final class ReadsWorkload implements Workload {
     /// One client with its name. For one thread.
     private final class Hand {
 
-        private final Place place;
-        private final Client client;
+        private final WorkloadScope place;
+        private final RecordingClient client;
         private final RandomGenerator random;
         private final String name;
         private final KeyRange range;
         private long token;
 
-        Hand(Place place, int who, String name) {
+        Hand(WorkloadScope place, int who, String name) {
             this.place = place;
             this.client = place.client();
             this.random = place.random(who);
@@ -109,17 +109,21 @@ final class ReadsWorkload implements Workload {
 
         private Optional<RangeResult> read(int node, String label, ReadMode mode)
                 throws InterruptedException {
-            return read(place.pinned(node), Place.at(node, label), RangeOptions.DEFAULT.mode(mode));
+            return read(
+                    place.pinned(node),
+                    WorkloadScope.at(node, label),
+                    RangeOptions.DEFAULT.mode(mode));
         }
 
-        private Optional<RangeResult> read(KeyValueStore store, About about, RangeOptions options)
+        private Optional<RangeResult> read(
+                KeyValueStore store, CallMetadata about, RangeOptions options)
                 throws InterruptedException {
             var asked = token;
             var found =
                     client.read(
-                            new Question("read", Reply.tree(name, asked, null, null), about),
+                            new Question("read", ReplyEvents.tree(name, asked, null, null), about),
                             () -> store.getAll(range, options),
-                            answer -> Reply.ok(tree(asked, answer), answer.revision()));
+                            answer -> ReplyEvents.ok(tree(asked, answer), answer.revision()));
             found.ifPresent(answer -> saw(answer.revision()));
             return found;
         }
@@ -128,10 +132,11 @@ final class ReadsWorkload implements Workload {
             List<Object> rows = new ArrayList<>();
             for (var entry : answer.entries()) {
                 var key = entry.key().text().substring(place.root().length());
-                rows.add(Reply.tree(key, Place.valueOf(entry), entry.modRevision()));
+                rows.add(ReplyEvents.tree(key, WorkloadScope.valueOf(entry), entry.modRevision()));
             }
             var staleness = answer.staleness();
-            return Reply.tree(name, asked, staleness == null ? -1L : staleness.toMillis(), rows);
+            return ReplyEvents.tree(
+                    name, asked, staleness == null ? -1L : staleness.toMillis(), rows);
         }
 
         private void saw(long revision) {
@@ -143,16 +148,16 @@ final class ReadsWorkload implements Workload {
             var key = "k" + random.nextInt(KEYS);
             var isDelete = random.nextInt(100) < DELETES_PERCENT;
             var value = isDelete ? 0 : values.incrementAndGet();
-            var tree = Reply.tree(name, isDelete ? "delete" : "put", key, value);
+            var tree = ReplyEvents.tree(name, isDelete ? "delete" : "put", key, value);
             var done =
                     client.write(
-                            new Question("write", tree, About.node(node)),
+                            new Question("write", tree, CallMetadata.node(node)),
                             () ->
                                     isDelete
                                             ? store.delete(place.key(key)).revision()
                                             : store.put(place.key(key), Long.toString(value))
                                                     .revision(),
-                            revision -> Reply.ok(tree, revision));
+                            revision -> ReplyEvents.ok(tree, revision));
             done.ifPresent(this::saw);
         }
 
@@ -162,7 +167,7 @@ final class ReadsWorkload implements Workload {
                 write(session, "");
             } else {
                 var options = RangeOptions.DEFAULT;
-                var _ = read(session, About.NOTHING.withMode("session"), options);
+                var _ = read(session, CallMetadata.NOTHING.withMode("session"), options);
             }
         }
 
@@ -170,7 +175,7 @@ final class ReadsWorkload implements Workload {
         void useAnyNode() throws InterruptedException {
             var node = random.nextInt(place.site().nodes());
             if (random.nextInt(3) == 0) {
-                write(place.pinned(node), Site.nodeName(node));
+                write(place.pinned(node), WorkloadTarget.nodeName(node));
             } else {
                 var _ = read(node, "session", ReadMode.session(token));
             }
@@ -178,12 +183,12 @@ final class ReadsWorkload implements Workload {
     }
 
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var hand = new Hand(new Place(site, name()), site.nodes() + 4, "last");
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var hand = new Hand(new WorkloadScope(site, name()), site.nodes() + 4, "last");
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
-            Client.insist(() -> hand.read(at, "strict", ReadMode.strict()));
-            Client.insist(() -> hand.read(at, "local", ReadMode.local()));
+            RecordingClient.insist(() -> hand.read(at, "strict", ReadMode.strict()));
+            RecordingClient.insist(() -> hand.read(at, "local", ReadMode.local()));
         }
     }
 

@@ -8,8 +8,8 @@ import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.Linearizability;
 import dev.mainstay.jepsen.checker.RegisterModel;
 import dev.mainstay.jepsen.checker.RevisionFloor;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +40,11 @@ final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) {}
+    public void begin(WorkloadTarget site) {}
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
             workers.add(reader(place, node));
@@ -54,7 +54,7 @@ final class RegisterWorkload implements Workload {
     }
 
     /// Half of its reads use the SDK, half etcd's API.
-    private Worker reader(Place place, int node) {
+    private Worker reader(WorkloadScope place, int node) {
         var client = place.client();
         var etcd = new EtcdRegisters(place, client, node);
         var random = place.random(2 * node);
@@ -67,7 +67,7 @@ final class RegisterWorkload implements Workload {
                 etcd::close);
     }
 
-    private Worker writer(Place place, int node) {
+    private Worker writer(WorkloadScope place, int node) {
         var writer = new Writer(place, node);
         return new SteppingWorker(WRITES_PER_SECOND, writer::write, writer.etcd::close);
     }
@@ -76,13 +76,13 @@ final class RegisterWorkload implements Workload {
     /// uses etcd's API. For one thread.
     private final class Writer {
 
-        private final Place place;
+        private final WorkloadScope place;
         private final int node;
-        private final Client client;
+        private final RecordingClient client;
         private final EtcdRegisters etcd;
         private final RandomGenerator random;
 
-        Writer(Place place, int node) {
+        Writer(WorkloadScope place, int node) {
             this.place = place;
             this.node = node;
             client = place.client();
@@ -96,47 +96,51 @@ final class RegisterWorkload implements Workload {
             var isDone =
                     switch (random.nextInt(3)) {
                         case 0 -> etcd.write(key, value);
-                        case 1 -> put(place.pinned(node), Place.at(node, ""), key, value);
-                        default -> put(place.site().database(), About.NOTHING, key, value);
+                        case 1 -> put(place.pinned(node), WorkloadScope.at(node, ""), key, value);
+                        default -> put(place.site().database(), CallMetadata.NOTHING, key, value);
                     };
             if (!isDone) {
                 keys.unknown(key);
             }
         }
 
-        private boolean put(Database database, About about, long key, long value)
+        private boolean put(Database database, CallMetadata about, long key, long value)
                 throws InterruptedException {
-            var tree = Reply.tree(key, value);
+            var tree = ReplyEvents.tree(key, value);
             return client.write(
                             new Question("write", tree, about),
                             () -> database.put(place.key(key), Long.toString(value)),
-                            put -> Reply.ok(tree, put.revision()))
+                            put -> ReplyEvents.ok(tree, put.revision()))
                     .isPresent();
         }
     }
 
     /// One strict read at one node.
-    static Optional<RangeResult> read(Place place, Client client, int node, long key)
+    static Optional<RangeResult> read(
+            WorkloadScope place, RecordingClient client, int node, long key)
             throws InterruptedException {
         return client.read(
-                new Question("read", Reply.tree(key, null), Place.at(node, "strict")),
+                new Question("read", ReplyEvents.tree(key, null), WorkloadScope.at(node, "strict")),
                 () -> place.pinned(node).get(place.key(key), ReadMode.strict()),
-                found -> Reply.ok(Reply.tree(key, Place.valueOf(found)), found.revision()));
+                found ->
+                        ReplyEvents.ok(
+                                ReplyEvents.tree(key, WorkloadScope.valueOf(found)),
+                                found.revision()));
     }
 
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var place = new Place(site, name());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var place = new WorkloadScope(site, name());
         finalReads(place, keys);
     }
 
     /// Reads the newest keys at every node.
-    static void finalReads(Place place, RotatingKeys keys) throws InterruptedException {
+    static void finalReads(WorkloadScope place, RotatingKeys keys) throws InterruptedException {
         var client = place.client();
         for (var key : keys.newest(2)) {
             for (var node = 0; node < place.site().nodes(); node++) {
                 var at = node;
-                Client.insist(() -> read(place, client, at, key));
+                RecordingClient.insist(() -> read(place, client, at, key));
             }
         }
     }

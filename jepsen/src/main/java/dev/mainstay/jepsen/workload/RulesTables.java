@@ -16,14 +16,14 @@ final class RulesTables {
     private static final String UNIQUE_VIOLATION = "23505";
     private static final String FOREIGN_KEY_VIOLATION = "23503";
 
-    private final Site site;
+    private final WorkloadTarget site;
     private final String numbers;
     private final String names;
     private final String parents;
     private final String children;
     private final String doctors;
 
-    RulesTables(Site site) {
+    RulesTables(WorkloadTarget site) {
         this.site = site;
         numbers = SqlText.name(site, "numbers");
         names = SqlText.name(site, "names");
@@ -76,7 +76,7 @@ final class RulesTables {
         return "drop table if exists %s, %s, %s, %s".formatted(children, parents, names, doctors);
     }
 
-    void drop(Site site) throws InterruptedException {
+    void drop(WorkloadTarget site) throws InterruptedException {
         try (var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED)) {
             var _ =
                     SqlLink.insist(() ->

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// A watch of the SDK, which fails over from node to node by itself. For one thread.
 final class SdkWatch implements WatchSource {
 
-    private final Place place;
+    private final WorkloadScope place;
     private final Watch watch;
     private final long created;
     private long upTo;
 
-    SdkWatch(Place place, long start) throws InterruptedException {
+    SdkWatch(WorkloadScope place, long start) throws InterruptedException {
         this.place = place;
         var options = WatchOptions.DEFAULT.startingAt(start).returningPrevious();
         watch = place.site().database().watch(KeyRange.prefix(place.root()), options);
@@ -61,7 +61,7 @@ final class SdkWatch implements WatchSource {
     private Object tree(WatchBatch batch) {
         List<Object> events = new ArrayList<>();
         batch.events().forEach(event -> events.add(tree(event)));
-        return Reply.tree(batch.revision(), List.copyOf(events));
+        return ReplyEvents.tree(batch.revision(), List.copyOf(events));
     }
 
     private Object tree(WatchEvent event) {
@@ -70,19 +70,19 @@ final class SdkWatch implements WatchSource {
         var previous = previous(event.previous());
         return switch (event.kind()) {
             case PUT ->
-                    Reply.tree(
+                    ReplyEvents.tree(
                             "put",
                             name,
-                            Place.valueOf(event.entry()),
+                            WorkloadScope.valueOf(event.entry()),
                             event.entry().createRevision(),
                             event.entry().version(),
                             previous);
-            case DELETE -> Reply.tree("delete", name, 0L, 0L, 0L, previous);
+            case DELETE -> ReplyEvents.tree("delete", name, 0L, 0L, 0L, previous);
         };
     }
 
     private static long previous(@Nullable KeyValue previous) {
-        return previous == null ? 0 : Place.valueOf(previous);
+        return previous == null ? 0 : WorkloadScope.valueOf(previous);
     }
 
     @Override

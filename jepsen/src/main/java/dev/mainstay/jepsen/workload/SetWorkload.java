@@ -8,8 +8,8 @@ import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.checker.SetChecker;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +40,11 @@ final class SetWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) {}
+    public void begin(WorkloadTarget site) {}
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
             workers.add(adder(place, i));
@@ -53,49 +53,50 @@ final class SetWorkload implements Workload {
         return workers;
     }
 
-    private Worker adder(Place place, int who) {
+    private Worker adder(WorkloadScope place, int who) {
         var client = place.client();
         return new SteppingWorker(ADDS_PER_SECOND / (who == 0 ? 1 : 2), () -> add(place, client));
     }
 
-    private void add(Place place, Client client) throws InterruptedException {
+    private void add(WorkloadScope place, RecordingClient client) throws InterruptedException {
         var element = elements.incrementAndGet();
-        var tree = Reply.tree(setOf(element), element);
+        var tree = ReplyEvents.tree(setOf(element), element);
         var key = key(place, setOf(element)) + element;
         var _ =
                 client.write(
-                        new Question("add", tree, About.NOTHING),
+                        new Question("add", tree, CallMetadata.NOTHING),
                         () -> place.site().database().put(key, ""),
-                        put -> Reply.ok(tree, put.revision()));
+                        put -> ReplyEvents.ok(tree, put.revision()));
     }
 
-    private Worker reader(Place place, int who) {
+    private Worker reader(WorkloadScope place, int who) {
         var client = place.client();
         var random = place.random(who);
         return new SteppingWorker(READS_PER_SECOND, () -> read(place, client, random));
     }
 
     /// The live set, or the one before.
-    private void read(Place place, Client client, RandomGenerator random)
+    private void read(WorkloadScope place, RecordingClient client, RandomGenerator random)
             throws InterruptedException {
         var live = setOf(elements.get());
         var set = Math.max(0, live - (random.nextInt(4) == 0 ? 1 : 0));
         var _ = read(place, client, random.nextInt(place.site().nodes()), set);
     }
 
-    private static Optional<RangeResult> read(Place place, Client client, int node, long set)
+    private static Optional<RangeResult> read(
+            WorkloadScope place, RecordingClient client, int node, long set)
             throws InterruptedException {
         var range = KeyRange.prefix(key(place, set));
         var options = RangeOptions.DEFAULT.keysOnly().mode(ReadMode.strict());
         return client.read(
-                new Question("read", Reply.tree(set, null), Place.at(node, "strict")),
+                new Question("read", ReplyEvents.tree(set, null), WorkloadScope.at(node, "strict")),
                 () -> place.pinned(node).getAll(range, options),
-                found -> Reply.ok(Reply.tree(set, elements(found)), found.revision()));
+                found -> ReplyEvents.ok(ReplyEvents.tree(set, elements(found)), found.revision()));
     }
 
     private static List<Long> elements(RangeResult found) {
         List<Long> all = new ArrayList<>();
-        found.entries().forEach(entry -> all.add(Place.lastOf(entry)));
+        found.entries().forEach(entry -> all.add(WorkloadScope.lastOf(entry)));
         return List.copyOf(all);
     }
 
@@ -103,14 +104,14 @@ final class SetWorkload implements Workload {
         return element / ELEMENTS_PER_SET;
     }
 
-    private static String key(Place place, long set) {
+    private static String key(WorkloadScope place, long set) {
         return place.key(set) + "/";
     }
 
     /// Every set once, the last ones from every node.
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var place = new Place(site, name());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var place = new WorkloadScope(site, name());
         var client = place.client();
         var last = setOf(elements.get());
         for (var set = 0L; set <= last; set++) {
@@ -118,7 +119,7 @@ final class SetWorkload implements Workload {
             for (var i = 0; i < nodes; i++) {
                 var node = (int) ((set + i) % site.nodes());
                 var which = set;
-                Client.insist(() -> read(place, client, node, which));
+                RecordingClient.insist(() -> read(place, client, node, which));
             }
         }
     }

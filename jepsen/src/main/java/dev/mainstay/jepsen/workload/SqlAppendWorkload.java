@@ -2,11 +2,11 @@ package dev.mainstay.jepsen.workload;
 
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
-import dev.mainstay.jepsen.checker.Level;
+import dev.mainstay.jepsen.checker.IsolationLevel;
 import dev.mainstay.jepsen.checker.ListAppend;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.ListSteps.Step;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -48,19 +48,24 @@ final class SqlAppendWorkload implements Workload {
 
     /// What transactions ask for, and what that promises.
     private enum Isolation {
-        SERIALIZABLE("sql-append", Connection.TRANSACTION_SERIALIZABLE, Level.STRICT_SERIALIZABLE),
+        SERIALIZABLE(
+                "sql-append",
+                Connection.TRANSACTION_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE),
         REPEATABLE_READ(
-                "sql-append-repeatable", Connection.TRANSACTION_REPEATABLE_READ, Level.SNAPSHOT),
+                "sql-append-repeatable",
+                Connection.TRANSACTION_REPEATABLE_READ,
+                IsolationLevel.SNAPSHOT),
         READ_COMMITTED(
                 "sql-append-committed",
                 Connection.TRANSACTION_READ_COMMITTED,
-                Level.READ_COMMITTED);
+                IsolationLevel.READ_COMMITTED);
 
         private final String workload;
         private final int number;
-        private final Level promise;
+        private final IsolationLevel promise;
 
-        Isolation(String workload, int number, Level promise) {
+        Isolation(String workload, int number, IsolationLevel promise) {
             this.workload = workload;
             this.number = number;
             this.promise = promise;
@@ -87,16 +92,16 @@ final class SqlAppendWorkload implements Workload {
         return new SqlAppendWorkload(isolation, true);
     }
 
-    private String table(Site site) {
+    private String table(WorkloadTarget site) {
         return SqlText.name(site, "lists_" + isolation.number);
     }
 
-    private SqlLink link(Site site) {
+    private SqlLink link(WorkloadTarget site) {
         return SqlLink.toLeader(site, isolation.number);
     }
 
     @Override
-    public void begin(Site site) throws InterruptedException {
+    public void begin(WorkloadTarget site) throws InterruptedException {
         var table = table(site);
         SqlText.define(
                 site,
@@ -106,8 +111,8 @@ final class SqlAppendWorkload implements Workload {
     }
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
             var link = SqlLink.ofWriter(site, i, isolation.number);
@@ -124,14 +129,14 @@ final class SqlAppendWorkload implements Workload {
     /// A new connection is a new client: only one connection promises that time goes forwards.
     private final class Onlooker implements Worker {
 
-        private final Place place;
-        private final About about;
+        private final WorkloadScope place;
+        private final CallMetadata about;
         private final Body body;
-        private Client client;
+        private RecordingClient client;
 
-        Onlooker(Place place, int node) {
+        Onlooker(WorkloadScope place, int node) {
             this.place = place;
-            about = Place.at(node, "local");
+            about = WorkloadScope.at(node, "local");
             var link = SqlLink.looking(place.site(), node, isolation.number);
             body = new Body(table(place.site()), link, place.random(node));
             client = place.client();
@@ -147,7 +152,7 @@ final class SqlAppendWorkload implements Workload {
                     client.read(
                             new Question("look", ListSteps.asked(steps), about),
                             () -> body.look(steps),
-                            seen -> Reply.ok(seen, 0));
+                            seen -> ReplyEvents.ok(seen, 0));
         }
 
         @Override
@@ -161,25 +166,26 @@ final class SqlAppendWorkload implements Workload {
         }
     }
 
-    private void transact(Client client, Body body) throws InterruptedException {
+    private void transact(RecordingClient client, Body body) throws InterruptedException {
         var steps = lists.next(body.random());
         if (steps.stream().noneMatch(Step::isAppend)) {
             var _ = read(client, body, steps);
             return;
         }
-        var question = new Question("txn", ListSteps.asked(steps), About.NOTHING);
-        if (client.write(question, () -> body.run(steps), done -> Reply.ok(done, 0)).isEmpty()) {
+        var question = new Question("txn", ListSteps.asked(steps), CallMetadata.NOTHING);
+        if (client.write(question, () -> body.run(steps), done -> ReplyEvents.ok(done, 0))
+                .isEmpty()) {
             lists.unknown(steps);
         }
     }
 
-    private static Optional<Object> read(Client client, Body body, List<Step> steps)
+    private static Optional<Object> read(RecordingClient client, Body body, List<Step> steps)
             throws InterruptedException {
-        var about = About.NOTHING.withMode("strict");
+        var about = CallMetadata.NOTHING.withMode("strict");
         return client.read(
                 new Question("txn", ListSteps.asked(steps), about),
                 () -> body.run(steps),
-                done -> Reply.ok(done, 0));
+                done -> ReplyEvents.ok(done, 0));
     }
 
     /// One client's transactions.
@@ -202,7 +208,7 @@ final class SqlAppendWorkload implements Workload {
                     tree.add(
                             step.isAppend()
                                     ? append(connection, step)
-                                    : Reply.tree(
+                                    : ReplyEvents.tree(
                                             "r",
                                             step.key(),
                                             read(connection, step.key(), mayBeOld)));
@@ -223,7 +229,7 @@ final class SqlAppendWorkload implements Workload {
                     statement.executeUpdate();
                 }
             }
-            return Reply.tree("append", step.key(), step.element());
+            return ReplyEvents.tree("append", step.key(), step.element());
         }
 
         private boolean isUpdated(Connection connection, Step step) throws SQLException {
@@ -259,8 +265,8 @@ final class SqlAppendWorkload implements Workload {
 
     /// Reads all keys that ever were.
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var place = new Place(site, name());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var place = new WorkloadScope(site, name());
         var client = place.client();
         var keys = lists.allKeys();
         try (var link = link(site)) {

@@ -3,9 +3,9 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.CounterChecker;
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -58,20 +58,20 @@ final class SqlCounterWorkload implements Workload {
         return new SqlCounterWorkload(true);
     }
 
-    private static String counters(Site site) {
+    private static String counters(WorkloadTarget site) {
         return SqlText.name(site, "counters");
     }
 
-    private static String additions(Site site) {
+    private static String additions(WorkloadTarget site) {
         return SqlText.name(site, "additions");
     }
 
-    private static String dropping(Site site) {
+    private static String dropping(WorkloadTarget site) {
         return "drop table if exists %s, %s".formatted(counters(site), additions(site));
     }
 
     @Override
-    public void begin(Site site) throws InterruptedException {
+    public void begin(WorkloadTarget site) throws InterruptedException {
         SqlText.define(
                 site,
                 additions(site),
@@ -83,12 +83,12 @@ final class SqlCounterWorkload implements Workload {
     }
 
     @Override
-    public List<Worker> workers(Site site) {
+    public List<Worker> workers(WorkloadTarget site) {
         List<Worker> workers = new ArrayList<>();
         for (var i = 0; i < site.nodes(); i++) {
             var link = SqlLink.ofWriter(site, i, Connection.TRANSACTION_READ_COMMITTED);
-            var hand = new Hand(new Place(site, name()), link);
-            var random = new Place(site, name()).random(i);
+            var hand = new Hand(new WorkloadScope(site, name()), link);
+            var random = new WorkloadScope(site, name()).random(i);
             workers.add(
                     new SteppingWorker(
                             STEPS_PER_SECOND, () -> hand.step(random.nextInt(8)), hand::close));
@@ -99,13 +99,13 @@ final class SqlCounterWorkload implements Workload {
     /// One client. For one thread.
     private final class Hand {
 
-        private final Client client;
+        private final RecordingClient client;
         private final SqlLink link;
         private final String counters;
         private final String additions;
         private final String root;
 
-        Hand(Place place, SqlLink link) {
+        Hand(WorkloadScope place, SqlLink link) {
             client = place.client();
             this.link = link;
             counters = counters(place.site());
@@ -136,12 +136,12 @@ final class SqlCounterWorkload implements Workload {
         private void add() throws InterruptedException {
             var id = ids.incrementAndGet();
             var addition = new Addition(id / ADDITIONS_PER_COUNTER, id);
-            var tree = Reply.tree(addition.counter(), id);
+            var tree = ReplyEvents.tree(addition.counter(), id);
             var done =
                     client.write(
-                            new Question("add", tree, About.NOTHING),
+                            new Question("add", tree, CallMetadata.NOTHING),
                             () -> insist(addition),
-                            _ -> Reply.ok(tree, 0));
+                            _ -> ReplyEvents.ok(tree, 0));
             (done.isPresent() ? acknowledged : unknown).addLast(addition);
         }
 
@@ -183,12 +183,12 @@ final class SqlCounterWorkload implements Workload {
         private void repeat() throws InterruptedException {
             var addition = acknowledged.pollFirst();
             if (addition != null) {
-                var tree = Reply.tree(addition.counter(), addition.id(), 0L);
+                var tree = ReplyEvents.tree(addition.counter(), addition.id(), 0L);
                 var _ =
                         client.read(
-                                new Question("repeat", tree, About.NOTHING),
+                                new Question("repeat", tree, CallMetadata.NOTHING),
                                 () -> link.run(c -> carryOut(c, addition)),
-                                _ -> Reply.ok(tree, 0));
+                                _ -> ReplyEvents.ok(tree, 0));
             }
         }
 
@@ -199,10 +199,12 @@ final class SqlCounterWorkload implements Workload {
                     client.read(
                             new Question(
                                     "outcome",
-                                    Reply.tree(addition.counter(), addition.id(), null, null),
-                                    About.NOTHING.withMode("outcome")),
+                                    ReplyEvents.tree(addition.counter(), addition.id(), null, null),
+                                    CallMetadata.NOTHING.withMode("outcome")),
                             () -> link.run(c -> SqlText.rows(c, select)),
-                            rows -> Reply.ok(outcome(addition, rows.getFirst().getFirst()), 0));
+                            rows ->
+                                    ReplyEvents.ok(
+                                            outcome(addition, rows.getFirst().getFirst()), 0));
             if (told.isEmpty()) {
                 unknown.addLast(addition);
             }
@@ -210,7 +212,7 @@ final class SqlCounterWorkload implements Workload {
 
         private static Object outcome(Addition addition, @Nullable Long isCommitted) {
             var state = Long.valueOf(1).equals(isCommitted) ? "committed" : "aborted";
-            return Reply.tree(addition.counter(), addition.id(), state, 0L);
+            return ReplyEvents.tree(addition.counter(), addition.id(), state, 0L);
         }
 
         private Optional<?> read(long counter) throws InterruptedException {
@@ -232,9 +234,11 @@ final class SqlCounterWorkload implements Workload {
                 throws InterruptedException {
             return client.read(
                     new Question(
-                            function, Reply.tree(counter, null), About.NOTHING.withMode("strict")),
+                            function,
+                            ReplyEvents.tree(counter, null),
+                            CallMetadata.NOTHING.withMode("strict")),
                     () -> link.run(c -> SqlText.newestRows(c, select, counter)),
-                    rows -> Reply.ok(Reply.tree(counter, value.apply(rows)), 0));
+                    rows -> ReplyEvents.ok(ReplyEvents.tree(counter, value.apply(rows)), 0));
         }
 
         /// Learns all outcomes, then reads all counters.
@@ -258,9 +262,9 @@ final class SqlCounterWorkload implements Workload {
     }
 
     @Override
-    public void finish(Site site) throws InterruptedException {
+    public void finish(WorkloadTarget site) throws InterruptedException {
         var link = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED);
-        var hand = new Hand(new Place(site, name()), link);
+        var hand = new Hand(new WorkloadScope(site, name()), link);
         try {
             hand.finish();
         } finally {

@@ -1,19 +1,19 @@
 package dev.mainstay.jepsen.workload;
 
-/// A call over SQL did not end well. Unchecked, so that a [Client.Call] may throw it.
+/// A call over SQL did not end well. Unchecked, so that a [RecordingClient.Call] may throw it.
 final class SqlFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    private final transient Attempt attempt;
+    private final transient FailedCalls attempt;
 
-    SqlFailure(Attempt attempt) {
+    SqlFailure(FailedCalls attempt) {
         super(attempt.failure().message());
         this.attempt = attempt;
     }
 
     /// What it is in a history.
-    Attempt attempt() {
+    FailedCalls attempt() {
         return attempt;
     }
 }

@@ -25,7 +25,11 @@ final class SqlLink implements AutoCloseable {
     private @Nullable Connection connection;
 
     private SqlLink(
-            Site site, List<String> addresses, String role, int isolation, String... settings) {
+            WorkloadTarget site,
+            List<String> addresses,
+            String role,
+            int isolation,
+            String... settings) {
         var options = new StringJoiner(" ");
         for (var setting : settings) {
             options.add("-c " + setting);
@@ -43,7 +47,7 @@ final class SqlLink implements AutoCloseable {
     /// To whichever node leads.
     ///
     /// @param isolation as [Connection] numbers it
-    static SqlLink toLeader(Site site, int isolation) {
+    static SqlLink toLeader(WorkloadTarget site, int isolation) {
         List<String> all = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
             all.add(site.sqlAddress(node));
@@ -53,30 +57,30 @@ final class SqlLink implements AutoCloseable {
 
     /// For one of the clients that write, numbered from 0: every second one looks for the leader,
     /// the others stay on a node of their own, whatever it is.
-    static SqlLink ofWriter(Site site, int who, int isolation) {
+    static SqlLink ofWriter(WorkloadTarget site, int who, int isolation) {
         return who % 2 == 0
                 ? routed(site, who % site.nodes(), isolation)
                 : toLeader(site, isolation);
     }
 
     /// To this node, which reads and writes as the leader does.
-    static SqlLink routed(Site site, int node, int isolation) {
+    static SqlLink routed(WorkloadTarget site, int node, int isolation) {
         return to(site, node, isolation, "ha.route=leader");
     }
 
     /// To this node, for transactions that only read what it has.
-    static SqlLink looking(Site site, int node, int isolation) {
+    static SqlLink looking(WorkloadTarget site, int node, int isolation) {
         return to(site, node, isolation, "ha.read_mode=local", "default_transaction_read_only=on");
     }
 
     /// To this node, whatever it is; each statement is a transaction.
     ///
     /// @param settings `name=value`, for the session
-    static SqlLink toNode(Site site, int node, String... settings) {
+    static SqlLink toNode(WorkloadTarget site, int node, String... settings) {
         return to(site, node, STATEMENTS_ALONE, settings);
     }
 
-    private static SqlLink to(Site site, int node, int isolation, String... settings) {
+    private static SqlLink to(WorkloadTarget site, int node, int isolation, String... settings) {
         return new SqlLink(site, List.of(site.sqlAddress(node)), "any", isolation, settings);
     }
 
@@ -104,7 +108,7 @@ final class SqlLink implements AutoCloseable {
             }
             return result;
         } catch (SQLException e) {
-            var attempt = Attempt.ofSql(e, isCommitting);
+            var attempt = FailedCalls.ofSql(e, isCommitting);
             if (!attempt.isConflict() || !rollsBack()) {
                 close();
             }
@@ -113,7 +117,7 @@ final class SqlLink implements AutoCloseable {
     }
 
     /// Asks until there is an answer, for what has to be known; gives up after a while.
-    static <T> T insist(Client.Call<Optional<T>> call) throws InterruptedException {
+    static <T> T insist(RecordingClient.Call<Optional<T>> call) throws InterruptedException {
         var deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             var problem = "no answer";

@@ -3,10 +3,10 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.CountedReadModes;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
 import dev.mainstay.jepsen.workload.ReadsTables.Seen;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -56,14 +56,14 @@ final class SqlReadsWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) throws InterruptedException {
+    public void begin(WorkloadTarget site) throws InterruptedException {
         new ReadsTables(site).create();
     }
 
     /// Per node one that reads; two that write; one that goes from node to node with its position.
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
@@ -83,7 +83,7 @@ final class SqlReadsWorkload implements Workload {
         return workers;
     }
 
-    private Worker wanderer(Place place) {
+    private Worker wanderer(WorkloadScope place) {
         var site = place.site();
         var hand = new Hand(place, site.nodes() + WRITERS, "wandering");
         var links =
@@ -102,14 +102,14 @@ final class SqlReadsWorkload implements Workload {
     private final class Hand {
 
         private final ReadsTables tables;
-        private final Client client;
+        private final RecordingClient client;
         private final RandomGenerator random;
         private final String name;
         // The newest state that it was told of: its position, and the writes in it.
         private long lsn;
         private long count;
 
-        Hand(Place place, int who, String name) {
+        Hand(WorkloadScope place, int who, String name) {
             this.tables = new ReadsTables(place.site());
             this.client = place.client();
             this.random = place.random(who);
@@ -133,17 +133,24 @@ final class SqlReadsWorkload implements Workload {
             var node = random.nextInt(links.size());
             var mode = "set local ha.read_mode = 'session'";
             var least = "set local ha.min_lsn = '%X/%X'".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
-            var _ = read(Place.at(node, "session"), links.get(node), c -> query(c, mode, least));
+            var _ =
+                    read(
+                            WorkloadScope.at(node, "session"),
+                            links.get(node),
+                            c -> query(c, mode, least));
         }
 
         Optional<Answer> strict(int node, SqlLink link) throws InterruptedException {
-            return read(Place.at(node, "strict"), link, c -> query(c, "set ha.read_mode = strict"));
+            return read(
+                    WorkloadScope.at(node, "strict"),
+                    link,
+                    c -> query(c, "set ha.read_mode = strict"));
         }
 
         /// The claim is asked for first: one that came after the rows would be of a newer state.
         Optional<Answer> local(int node, SqlLink link) throws InterruptedException {
             return read(
-                    Place.at(node, "local"),
+                    WorkloadScope.at(node, "local"),
                     link,
                     connection -> {
                         SqlText.execute(connection, "set ha.read_mode = 'local'");
@@ -162,7 +169,9 @@ final class SqlReadsWorkload implements Workload {
             var mode = "bounded:" + millis;
             // What the leader shows says nothing of what this node has.
             var about =
-                    action.equals("leader") ? About.NOTHING.withMode(mode) : Place.at(node, mode);
+                    action.equals("leader")
+                            ? CallMetadata.NOTHING.withMode(mode)
+                            : WorkloadScope.at(node, mode);
             return read(
                     about,
                     link,
@@ -186,30 +195,31 @@ final class SqlReadsWorkload implements Workload {
 
         /// @param work answers nothing if the node is too old, and says so
         private Optional<Answer> read(
-                About about, SqlLink link, SqlLink.Work<Optional<Answer>> work)
+                CallMetadata about, SqlLink link, SqlLink.Work<Optional<Answer>> work)
                 throws InterruptedException {
             var found =
                     client.read(
                                     new Question(
                                             "read",
-                                            Reply.tree(name, count, null, null, null),
+                                            ReplyEvents.tree(name, count, null, null, null),
                                             about),
                                     () -> link.run(work),
                                     answer ->
                                             answer.map(this::reply)
                                                     .orElse(
-                                                            Reply.declined(
-                                                                    Failure.Kind.REFUSED,
+                                                            ReplyEvents.declined(
+                                                                    OpFailure.Kind.REFUSED,
                                                                     "not proven to be new enough")))
                             .flatMap(answer -> answer);
             found.ifPresent(answer -> saw(answer.seen().lsn(), answer.seen().count()));
             return found;
         }
 
-        private Reply reply(Answer answer) {
+        private ReplyEvents reply(Answer answer) {
             var seen = answer.seen();
-            return Reply.ok(
-                    Reply.tree(name, count, answer.staleness(), seen.rows(), seen.count()), 0);
+            return ReplyEvents.ok(
+                    ReplyEvents.tree(name, count, answer.staleness(), seen.rows(), seen.count()),
+                    0);
         }
 
         private void saw(long newLsn, long newCount) {
@@ -224,10 +234,12 @@ final class SqlReadsWorkload implements Workload {
                     client.write(
                             new Question(
                                     "write",
-                                    Reply.tree(name, "put", "k" + key, value, null),
-                                    About.NOTHING),
+                                    ReplyEvents.tree(name, "put", "k" + key, value, null),
+                                    CallMetadata.NOTHING),
                             () -> put(link, key, value),
-                            n -> Reply.ok(Reply.tree(name, "put", "k" + key, value, n), 0));
+                            n ->
+                                    ReplyEvents.ok(
+                                            ReplyEvents.tree(name, "put", "k" + key, value, n), 0));
         }
 
         /// Who has not learnt the position of its commit cannot ask to read it: that counts as
@@ -244,8 +256,8 @@ final class SqlReadsWorkload implements Workload {
     }
 
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var hand = new Hand(new Place(site, name()), -1, "last");
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var hand = new Hand(new WorkloadScope(site, name()), -1, "last");
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
             try (var link = SqlLink.toNode(site, node)) {

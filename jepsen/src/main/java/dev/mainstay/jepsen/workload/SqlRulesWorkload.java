@@ -3,9 +3,9 @@ package dev.mainstay.jepsen.workload;
 import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.RulesChecker;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,13 +53,13 @@ final class SqlRulesWorkload implements Workload {
     }
 
     @Override
-    public void begin(Site site) throws InterruptedException {
+    public void begin(WorkloadTarget site) throws InterruptedException {
         new RulesTables(site).create();
     }
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         var tables = new RulesTables(site);
         List<Worker> workers = new ArrayList<>();
         for (var node = 0; node < site.nodes(); node++) {
@@ -70,7 +70,7 @@ final class SqlRulesWorkload implements Workload {
         return workers;
     }
 
-    private Worker clerk(Place place, RulesTables tables, int who) {
+    private Worker clerk(WorkloadScope place, RulesTables tables, int who) {
         var client = place.client();
         var random = place.random(who);
         var link = SqlLink.ofWriter(place.site(), who, Connection.TRANSACTION_READ_COMMITTED);
@@ -86,41 +86,47 @@ final class SqlRulesWorkload implements Workload {
                 link::close);
     }
 
-    private void take(RulesTables tables, Client client, SqlLink link) throws InterruptedException {
+    private void take(RulesTables tables, RecordingClient client, SqlLink link)
+            throws InterruptedException {
         var owner = owners.incrementAndGet();
         var name = owner / RIVALS;
         var _ =
                 client.write(
-                        new Question("take", Reply.tree(name, owner, null), About.NOTHING),
+                        new Question(
+                                "take", ReplyEvents.tree(name, owner, null), CallMetadata.NOTHING),
                         () -> link.run(c -> tables.take(c, name, owner)),
                         number ->
                                 number.isPresent()
-                                        ? Reply.ok(Reply.tree(name, owner, number.get()), 0)
+                                        ? ReplyEvents.ok(
+                                                ReplyEvents.tree(name, owner, number.get()), 0)
                                         : refused("the name is taken"));
     }
 
     private static void changeFamily(
-            RulesTables tables, Client client, SqlLink link, RandomGenerator random)
+            RulesTables tables, RecordingClient client, SqlLink link, RandomGenerator random)
             throws InterruptedException {
         var parent = random.nextInt(RulesTables.PARENTS);
         var step = RulesTables.FAMILY.get(random.nextInt(RulesTables.FAMILY.size()));
         var _ =
                 client.write(
                         new Question(
-                                "family", Reply.tree(step.name(), (long) parent), About.NOTHING),
+                                "family",
+                                ReplyEvents.tree(step.name(), (long) parent),
+                                CallMetadata.NOTHING),
                         () -> link.run(c -> tables.changeFamily(c, step, parent)),
                         isDone ->
                                 isDone
-                                        ? Reply.ok(Reply.tree(step.name(), (long) parent), 0)
+                                        ? ReplyEvents.ok(
+                                                ReplyEvents.tree(step.name(), (long) parent), 0)
                                         : refused("a reference is in the way"));
     }
 
-    private static Reply refused(String why) {
-        return Reply.declined(Failure.Kind.REFUSED, why);
+    private static ReplyEvents refused(String why) {
+        return ReplyEvents.declined(OpFailure.Kind.REFUSED, why);
     }
 
     /// Goes off duty if somebody else is on it, and comes back.
-    private static Worker doctor(Place place, RulesTables tables, int who) {
+    private static Worker doctor(WorkloadScope place, RulesTables tables, int who) {
         var client = place.client();
         var random = place.random(who + 100);
         var link = SqlLink.ofWriter(place.site(), who + 2, Connection.TRANSACTION_SERIALIZABLE);
@@ -132,18 +138,18 @@ final class SqlRulesWorkload implements Workload {
                     var question =
                             new Question(
                                     leaves ? "leave" : "return",
-                                    Reply.tree((long) doctor),
-                                    About.NOTHING);
+                                    ReplyEvents.tree((long) doctor),
+                                    CallMetadata.NOTHING);
                     var _ =
                             client.write(
                                     question,
                                     () -> link.run(c -> tables.changeShift(c, doctor, leaves)),
-                                    _ -> Reply.ok(Reply.tree((long) doctor), 0));
+                                    _ -> ReplyEvents.ok(ReplyEvents.tree((long) doctor), 0));
                 },
                 link::close);
     }
 
-    private static Worker inspector(Place place, RulesTables tables, int node) {
+    private static Worker inspector(WorkloadScope place, RulesTables tables, int node) {
         var client = place.client();
         var link = SqlLink.toNode(place.site(), node);
         return new SteppingWorker(
@@ -154,18 +160,19 @@ final class SqlRulesWorkload implements Workload {
                 link::close);
     }
 
-    private static Optional<Object> look(RulesTables tables, Client client, SqlLink link, int node)
+    private static Optional<Object> look(
+            RulesTables tables, RecordingClient client, SqlLink link, int node)
             throws InterruptedException {
         return client.read(
-                new Question("look", null, Place.at(node, "local")),
+                new Question("look", null, WorkloadScope.at(node, "local")),
                 () -> link.run(tables::look),
-                seen -> Reply.ok(seen, 0));
+                seen -> ReplyEvents.ok(seen, 0));
     }
 
     /// Every node shows its rules once more, and then all names that it has.
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var place = new Place(site, name());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var place = new WorkloadScope(site, name());
         var tables = new RulesTables(site);
         var client = place.client();
         long last;
@@ -182,9 +189,9 @@ final class SqlRulesWorkload implements Workload {
                 var _ =
                         SqlLink.insist(() ->
                                 client.read(
-                                        new Question("names", null, Place.at(at, "local")),
+                                        new Question("names", null, WorkloadScope.at(at, "local")),
                                         () -> link.run(tables::names),
-                                        rows -> Reply.ok(rows, 0)));
+                                        rows -> ReplyEvents.ok(rows, 0)));
             }
         }
         if (isTidy) {

@@ -16,7 +16,8 @@ final class SqlText {
     /// Sees to it that a leader carries them out, and that every node has done so.
     ///
     /// @param table that is there afterwards
-    static void define(Site site, String table, String... statements) throws InterruptedException {
+    static void define(WorkloadTarget site, String table, String... statements)
+            throws InterruptedException {
         atLeader(site, statements);
         var exists = "select 1 where to_regclass('%s') is not null".formatted(table);
         for (var node = 0; node < site.nodes(); node++) {
@@ -30,14 +31,14 @@ final class SqlText {
     }
 
     /// Sees to it that a leader carries them out, at least once.
-    static void atLeader(Site site, String... statements) throws InterruptedException {
+    static void atLeader(WorkloadTarget site, String... statements) throws InterruptedException {
         try (var leader = SqlLink.toLeader(site, Connection.TRANSACTION_READ_COMMITTED)) {
             var _ = SqlLink.insist(() -> Optional.of(leader.run(c -> execute(c, statements))));
         }
     }
 
     /// A name of its own for each run, and short enough for one.
-    static String name(Site site, String of) {
+    static String name(WorkloadTarget site, String of) {
         return "torture_%s_%s".formatted(of, Integer.toHexString(site.prefix().hashCode()));
     }
 

@@ -12,8 +12,8 @@ import dev.mainstay.jepsen.checker.Availability;
 import dev.mainstay.jepsen.checker.Checker;
 import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.checker.WatchChecker;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Client.Question;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.workload.RecordingClient.Question;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +44,7 @@ final class WatchWorkload implements Workload {
     private final RotatingKeys keys = new RotatingKeys(LIVE_KEYS, CALLS_PER_KEY);
     private final AtomicLong values = new AtomicLong();
     private final AtomicLong newest = new AtomicLong();
-    private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final List<WatchWorker> watchers = new CopyOnWriteArrayList<>();
 
     /// A compaction is for the whole cluster.
     private final boolean compacts;
@@ -77,15 +77,15 @@ final class WatchWorkload implements Workload {
 
     /// Their history may be long, and watchers go through all of it.
     @Override
-    public void begin(Site site) throws InterruptedException {
+    public void begin(WorkloadTarget site) throws InterruptedException {
         if (!compacts) {
-            oldest = site.database().get(new Place(site, name()).key("none")).revision();
+            oldest = site.database().get(new WorkloadScope(site, name()).key("none")).revision();
         }
     }
 
     @Override
-    public List<Worker> workers(Site site) {
-        var place = new Place(site, name());
+    public List<Worker> workers(WorkloadTarget site) {
+        var place = new WorkloadScope(site, name());
         List<Worker> workers = new ArrayList<>();
         var who = 0;
         for (var i = 0; i < WRITERS; i++) {
@@ -94,11 +94,11 @@ final class WatchWorkload implements Workload {
             workers.add(new SteppingWorker(WRITES_PER_SECOND, () -> write(place, client, random)));
         }
         for (var node = 0; node < site.nodes(); node++) {
-            add(new Watcher(place, who++, "n" + node + "-now", node, 0), workers);
-            add(new Watcher(place, who++, "n" + node + "-old", node, oldest), workers);
+            add(new WatchWorker(place, who++, "n" + node + "-now", node, 0), workers);
+            add(new WatchWorker(place, who++, "n" + node + "-old", node, oldest), workers);
         }
         for (var i = 0; i < ROAMING; i++) {
-            add(new Watcher(place, who++, "roaming-" + i, Watcher.ANY_NODE, 0), workers);
+            add(new WatchWorker(place, who++, "roaming-" + i, WatchWorker.ANY_NODE, 0), workers);
         }
         if (compacts) {
             var client = place.client();
@@ -110,7 +110,7 @@ final class WatchWorkload implements Workload {
         return workers;
     }
 
-    private void add(Watcher watcher, List<Worker> workers) {
+    private void add(WatchWorker watcher, List<Worker> workers) {
         watchers.add(watcher);
         workers.add(new SteppingWorker(LOOKS_PER_SECOND, watcher::step, watcher::close));
     }
@@ -118,26 +118,26 @@ final class WatchWorkload implements Workload {
     /// One change of one key; value 0 = a delete.
     private record Change(long key, long value) {
 
-        Operation operation(Place place) {
+        Operation operation(WorkloadScope place) {
             return value == 0
                     ? Operation.delete(name(place))
                     : Operation.put(name(place), Long.toString(value));
         }
 
-        private String name(Place place) {
+        private String name(WorkloadScope place) {
             return place.key("k" + key);
         }
 
         /// @param deleted null = not known
-        Object tree(Place place, @org.jspecify.annotations.Nullable Object deleted) {
+        Object tree(WorkloadScope place, @org.jspecify.annotations.Nullable Object deleted) {
             var name = name(place).substring(place.root().length());
             return value == 0
-                    ? Reply.tree("delete", name, deleted)
-                    : Reply.tree("put", name, value);
+                    ? ReplyEvents.tree("delete", name, deleted)
+                    : ReplyEvents.tree("put", name, value);
         }
     }
 
-    private void write(Place place, Client client, RandomGenerator random)
+    private void write(WorkloadScope place, RecordingClient client, RandomGenerator random)
             throws InterruptedException {
         var several = random.nextInt(4) == 0 ? random.nextInt(2, KEYS_AT_ONCE_MAX + 1) : 1;
         var chosen = new TreeSet<Long>();
@@ -154,7 +154,8 @@ final class WatchWorkload implements Workload {
         }
     }
 
-    private boolean write(String function, Place place, Client client, List<Change> changes)
+    private boolean write(
+            String function, WorkloadScope place, RecordingClient client, List<Change> changes)
             throws InterruptedException {
         List<Object> tree = new ArrayList<>();
         changes.forEach(change -> tree.add(change.tree(place, null)));
@@ -162,14 +163,15 @@ final class WatchWorkload implements Workload {
                 changes.stream().map(change -> change.operation(place)).toArray(Operation[]::new);
         var done =
                 client.write(
-                        new Question(function, List.copyOf(tree), About.NOTHING),
+                        new Question(function, List.copyOf(tree), CallMetadata.NOTHING),
                         () -> place.site().database().transaction(Transaction.of(operations)),
-                        result -> Reply.ok(tree(place, changes, result), result.revision()));
+                        result -> ReplyEvents.ok(tree(place, changes, result), result.revision()));
         done.ifPresent(result -> newest.accumulateAndGet(result.revision(), Math::max));
         return done.isPresent();
     }
 
-    private static Object tree(Place place, List<Change> changes, TransactionResult result) {
+    private static Object tree(
+            WorkloadScope place, List<Change> changes, TransactionResult result) {
         List<Object> tree = new ArrayList<>();
         for (var i = 0; i < changes.size(); i++) {
             var isDelete =
@@ -182,27 +184,27 @@ final class WatchWorkload implements Workload {
         return List.copyOf(tree);
     }
 
-    private void compact(Place place, Client client, RandomGenerator random)
+    private void compact(WorkloadScope place, RecordingClient client, RandomGenerator random)
             throws InterruptedException {
         var revision = newest.get() - (random.nextInt(100) < NEAR_PERCENT ? NEAR : FAR);
         if (revision <= 0) {
             return;
         }
-        var tree = Reply.tree(revision);
+        var tree = ReplyEvents.tree(revision);
         var _ =
                 client.write(
-                        new Question("compact", tree, About.NOTHING.withMode("compact")),
+                        new Question("compact", tree, CallMetadata.NOTHING.withMode("compact")),
                         () -> {
                             place.site().database().admin().compact(revision);
                             return tree;
                         },
-                        _ -> Reply.ok(tree, 0));
+                        _ -> ReplyEvents.ok(tree, 0));
     }
 
     /// A last write, which all watchers must come to see; then the content at every node.
     @Override
-    public void finish(Site site) throws InterruptedException {
-        var place = new Place(site, name());
+    public void finish(WorkloadTarget site) throws InterruptedException {
+        var place = new WorkloadScope(site, name());
         var client = place.client();
         var isMarked = false;
         for (var i = 0; i < TRIES && !isMarked; i++) {
@@ -217,26 +219,31 @@ final class WatchWorkload implements Workload {
         }
         for (var node = 0; node < site.nodes(); node++) {
             var at = node;
-            Client.insist(() -> content(place, client, at));
+            RecordingClient.insist(() -> content(place, client, at));
         }
     }
 
-    private static Optional<RangeResult> content(Place place, Client client, int node)
-            throws InterruptedException {
+    private static Optional<RangeResult> content(
+            WorkloadScope place, RecordingClient client, int node) throws InterruptedException {
         var options = RangeOptions.DEFAULT.mode(ReadMode.strict());
         return client.read(
-                new Question("content", Reply.tree((Object) null), Place.at(node, "strict")),
+                new Question(
+                        "content",
+                        ReplyEvents.tree((Object) null),
+                        WorkloadScope.at(node, "strict")),
                 () -> place.pinned(node).getAll(KeyRange.prefix(place.root()), options),
-                found -> Reply.ok(Reply.tree((Object) rows(place, found)), found.revision()));
+                found ->
+                        ReplyEvents.ok(
+                                ReplyEvents.tree((Object) rows(place, found)), found.revision()));
     }
 
-    private static List<Object> rows(Place place, RangeResult found) {
+    private static List<Object> rows(WorkloadScope place, RangeResult found) {
         List<Object> rows = new ArrayList<>();
         for (var entry : found.entries()) {
             rows.add(
-                    Reply.tree(
+                    ReplyEvents.tree(
                             entry.key().text().substring(place.root().length()),
-                            Place.valueOf(entry),
+                            WorkloadScope.valueOf(entry),
                             entry.createRevision(),
                             entry.modRevision(),
                             entry.version()));

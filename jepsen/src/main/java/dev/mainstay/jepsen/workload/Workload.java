@@ -22,14 +22,14 @@ public interface Workload {
     }
 
     /// Before any fault.
-    void begin(Site site) throws InterruptedException;
+    void begin(WorkloadTarget site) throws InterruptedException;
 
     /// The clients of this workload, not yet started; about two per node.
-    List<Worker> workers(Site site);
+    List<Worker> workers(WorkloadTarget site);
 
     /// After the last fault: final reads from every node, recorded like all others. Takes at most a
     /// minute; a call that fails is tried again.
-    void finish(Site site) throws InterruptedException;
+    void finish(WorkloadTarget site) throws InterruptedException;
 
     List<Checker> checkers();
 }

@@ -3,8 +3,8 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Story.list;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class AppendMutations {
         return (List<?>) Objects.requireNonNull(value);
     }
 
-    private static List<Sight> sights(History history) {
+    private static List<Sight> sights(RunHistory history) {
         List<Sight> sights = new ArrayList<>();
         for (var op : history.ops()) {
             var micros = op.isOk() ? micros(op.value()) : List.of();
@@ -44,7 +44,7 @@ final class AppendMutations {
     }
 
     /// Who appended an element; elements are never used twice here.
-    private static Map<Object, Op> writers(History history) {
+    private static Map<Object, Op> writers(RunHistory history) {
         Map<Object, Op> writers = new HashMap<>();
         for (var op : history.ops()) {
             for (var each : micros(op.value())) {
@@ -61,7 +61,7 @@ final class AppendMutations {
         return all.isEmpty() ? Optional.empty() : Optional.of(all.get(random.nextInt(all.size())));
     }
 
-    private static History see(History history, Sight sight, List<?> elements) {
+    private static RunHistory see(RunHistory history, Sight sight, List<?> elements) {
         var index = Objects.requireNonNull(sight.op().completion()).index();
         return Events.map(
                 history,
@@ -76,7 +76,7 @@ final class AppendMutations {
     }
 
     /// A read of any other version of the key that anybody saw.
-    static History anyOtherVersion(History history, SplittableRandom random) {
+    static RunHistory anyOtherVersion(RunHistory history, SplittableRandom random) {
         var sights = sights(history);
         if (sights.isEmpty()) {
             return history;
@@ -93,7 +93,7 @@ final class AppendMutations {
     private record Pair(Sight first, Sight second) {}
 
     /// Two reads of one key swap what they saw: the first then saw what was not yet begun.
-    static Optional<History> swapReads(History history, SplittableRandom random) {
+    static Optional<RunHistory> swapReads(RunHistory history, SplittableRandom random) {
         var writers = writers(history);
         var pairs = new ArrayList<Pair>();
         var sights = sights(history);
@@ -117,7 +117,7 @@ final class AppendMutations {
     }
 
     /// An acknowledged append is missing from the reads of all others.
-    static Optional<History> dropAppend(History history, SplittableRandom random) {
+    static Optional<RunHistory> dropAppend(RunHistory history, SplittableRandom random) {
         var sights = sights(history);
         var seenLater = new ArrayList<Object>();
         writers(history)
@@ -141,7 +141,8 @@ final class AppendMutations {
     }
 
     /// All acknowledged reads, changed.
-    private static History reads(History history, BiFunction<Object, List<?>, List<?>> change) {
+    private static RunHistory reads(
+            RunHistory history, BiFunction<Object, List<?>, List<?>> change) {
         return Events.map(
                 history,
                 event -> {
@@ -164,7 +165,7 @@ final class AppendMutations {
     private record Race(Op writer, Op reader) {}
 
     /// An append, during which a read did not see it, is acknowledged before that read begins.
-    static Optional<History> endEarlier(History history, SplittableRandom random) {
+    static Optional<RunHistory> endEarlier(RunHistory history, SplittableRandom random) {
         var races = new ArrayList<Race>();
         var sights = sights(history);
         for (var writer : history.ops()) {
@@ -193,7 +194,7 @@ final class AppendMutations {
     }
 
     /// A transaction of which an append was seen by another is said to have failed.
-    static Optional<History> failAppend(History history, SplittableRandom random) {
+    static Optional<RunHistory> failAppend(RunHistory history, SplittableRandom random) {
         var writers = writers(history);
         var seen = new ArrayList<Op>();
         for (var sight : sights(history)) {

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +17,7 @@ final class AppendOracle {
 
     private AppendOracle() {}
 
-    private static List<Op> mayHaveHappened(History history) {
+    private static List<Op> mayHaveHappened(RunHistory history) {
         return history.ops().stream().filter(op -> op.type() != Event.Type.FAIL).toList();
     }
 
@@ -25,7 +25,7 @@ final class AppendOracle {
         return (List<?>) Objects.requireNonNull(op.value());
     }
 
-    static boolean isSerializable(History history, boolean isStrict) {
+    static boolean isSerializable(RunHistory history, boolean isStrict) {
         return isSerializable(mayHaveHappened(history), new HashMap<>(), isStrict);
     }
 
@@ -73,7 +73,7 @@ final class AppendOracle {
 
     /// Every transaction begins on the state as of some commit, and commits if no other has
     /// committed an append to a key of its own since.
-    static boolean isSnapshot(History history) {
+    static boolean isSnapshot(RunHistory history) {
         List<Map<Object, List<Object>>> states = new ArrayList<>();
         states.add(new HashMap<>());
         return isSnapshot(mayHaveHappened(history), states, new ArrayList<>());
@@ -138,7 +138,7 @@ final class AppendOracle {
     }
 
     /// Whether at most one transaction per key appended what nobody read.
-    static boolean isEverythingSeen(History history) {
+    static boolean isEverythingSeen(RunHistory history) {
         Set<Object> seen = new HashSet<>();
         for (var op : history.ops()) {
             for (var each : op.isOk() ? micros(op) : List.of()) {

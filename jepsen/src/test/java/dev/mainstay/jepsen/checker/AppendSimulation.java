@@ -2,8 +2,8 @@ package dev.mainstay.jepsen.checker;
 
 import static dev.mainstay.jepsen.checker.Story.list;
 
-import dev.mainstay.jepsen.history.Failure.Kind;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.OpFailure.Kind;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -123,7 +123,7 @@ final class AppendSimulation {
         }
     }
 
-    History run(int txns, int keys) {
+    RunHistory run(int txns, int keys) {
         List<Long> idle = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             idle.add(nextProcess++);
@@ -265,7 +265,7 @@ final class AppendSimulation {
     }
 
     /// At most five transactions on two keys, of any isolation, and mostly with reads changed.
-    static History small(SplittableRandom random) {
+    static RunHistory small(SplittableRandom random) {
         var modes = Mode.values();
         var mode = modes[random.nextInt(modes.length)];
         var history = new AppendSimulation(random, mode, 0.1).tiny();
@@ -275,7 +275,7 @@ final class AppendSimulation {
         return history;
     }
 
-    private History tiny() {
+    private RunHistory tiny() {
         List<Long> idle = new ArrayList<>(List.of(0L, 1L, 2L));
         nextProcess = 3;
         int txns = 3 + random.nextInt(3);

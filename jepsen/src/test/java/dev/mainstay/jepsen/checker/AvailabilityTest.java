@@ -2,18 +2,18 @@ package dev.mainstay.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class AvailabilityTest {
 
-    private static final About STRICT = About.node("n1").withMode("strict");
+    private static final CallMetadata STRICT = CallMetadata.node("n1").withMode("strict");
 
     private final Availability checker = new Availability(30, 10, Duration.ofSeconds(60));
 
-    private static Script calls(int ok, int failed, Failure.Kind kind) {
+    private static Script calls(int ok, int failed, OpFailure.Kind kind) {
         var script = new Script();
         for (var i = 0; i < ok; i++) {
             script.call("read", null, STRICT);
@@ -26,8 +26,8 @@ class AvailabilityTest {
 
     @Test
     void tooFewAnswers_areNotEnough() {
-        var enough = checker.check(calls(30, 70, Failure.Kind.TIMEOUT).history());
-        var tooFew = checker.check(calls(29, 71, Failure.Kind.TIMEOUT).history());
+        var enough = checker.check(calls(30, 70, OpFailure.Kind.TIMEOUT).history());
+        var tooFew = checker.check(calls(29, 71, OpFailure.Kind.TIMEOUT).history());
 
         assertThat(enough.isValid()).isTrue();
         assertThat(tooFew.anomalies()).extracting(Anomaly::name).containsExactly("unavailable");
@@ -35,7 +35,7 @@ class AvailabilityTest {
 
     @Test
     void theStoresOwnNo_isAnAnswer() {
-        var verdict = checker.check(calls(0, 100, Failure.Kind.PRECONDITION).history());
+        var verdict = checker.check(calls(0, 100, OpFailure.Kind.PRECONDITION).history());
 
         assertThat(verdict.isValid()).isTrue();
     }
@@ -44,21 +44,22 @@ class AvailabilityTest {
     void whoIsRefusedAtOnce_andTriesAgainAtOnce_countsOnce() {
         var patient = new Availability(30, 10, Duration.ofSeconds(60), Duration.ofSeconds(1));
 
-        var verdict = patient.check(calls(12, 200, Failure.Kind.DISCONNECTED).history());
+        var verdict = patient.check(calls(12, 200, OpFailure.Kind.DISCONNECTED).history());
 
         assertThat(verdict.isValid()).isTrue();
     }
 
     @Test
     void aFewCalls_sayNothing() {
-        assertThat(checker.check(calls(0, 19, Failure.Kind.TIMEOUT).history()).isValid()).isTrue();
+        assertThat(checker.check(calls(0, 19, OpFailure.Kind.TIMEOUT).history()).isValid())
+                .isTrue();
     }
 
     @Test
     void eachNode_givesSomeReads_ifTheRunIsLongEnough() {
-        var isShort = calls(9, 0, Failure.Kind.TIMEOUT).at(50_000).call("read", null);
-        var isLong = calls(9, 0, Failure.Kind.TIMEOUT).at(70_000).call("read", null);
-        var isEnough = calls(10, 0, Failure.Kind.TIMEOUT).at(70_000).call("read", null);
+        var isShort = calls(9, 0, OpFailure.Kind.TIMEOUT).at(50_000).call("read", null);
+        var isLong = calls(9, 0, OpFailure.Kind.TIMEOUT).at(70_000).call("read", null);
+        var isEnough = calls(10, 0, OpFailure.Kind.TIMEOUT).at(70_000).call("read", null);
 
         assertThat(checker.check(isShort.history()).isValid()).isTrue();
         assertThat(checker.check(isLong.history()).isValid()).isFalse();
@@ -67,8 +68,8 @@ class AvailabilityTest {
 
     @Test
     void aNodeThatWasAwayMostOfTheTime_owesFewerReads() {
-        var away = calls(2, 0, Failure.Kind.TIMEOUT).faultUntil(60_000, "pause/one", 1);
-        var other = calls(2, 0, Failure.Kind.TIMEOUT).faultUntil(60_000, "pause/one", 2);
+        var away = calls(2, 0, OpFailure.Kind.TIMEOUT).faultUntil(60_000, "pause/one", 1);
+        var other = calls(2, 0, OpFailure.Kind.TIMEOUT).faultUntil(60_000, "pause/one", 2);
 
         assertThat(checker.check(away.at(70_000).call("read", null).history()).isValid()).isTrue();
         assertThat(checker.check(other.at(70_000).call("read", null).history()).isValid())

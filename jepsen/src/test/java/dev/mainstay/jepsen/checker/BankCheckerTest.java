@@ -3,16 +3,16 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// Three accounts with 10 each.
 class BankCheckerTest {
 
-    private static final About STRICT = About.NOTHING.withMode("strict");
-    private static final About LOCAL = About.node("n1").withMode("local");
+    private static final CallMetadata STRICT = CallMetadata.NOTHING.withMode("strict");
+    private static final CallMetadata LOCAL = CallMetadata.node("n1").withMode("local");
 
     /// From account 0 to 1, then from 1 to 2.
     private static final Object FIRST = tree(1L, 0L, 1L, 3L, 1L, 1L);
@@ -77,7 +77,7 @@ class BankCheckerTest {
 
     @Test
     void anAcknowledgedTransfer_isInTheLedger_andAFailedOneIsNot() {
-        var failed = new Script().invoke(1, "transfer", FIRST).fail(1, Failure.Kind.CONFLICT);
+        var failed = new Script().invoke(1, "transfer", FIRST).fail(1, OpFailure.Kind.CONFLICT);
 
         assertThat(names(ledger(transferred(), FIRST))).containsExactly("lost-write");
         assertThat(names(ledger(failed, FIRST))).containsExactly("phantom");

@@ -3,9 +3,9 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CounterCheckerTest {
 
-    private static final About STRICT = About.node("n1").withMode("strict");
+    private static final CallMetadata STRICT = CallMetadata.node("n1").withMode("strict");
 
     private final CounterChecker checker = new CounterChecker();
 
@@ -21,7 +21,7 @@ class CounterCheckerTest {
         return names(script.history());
     }
 
-    private List<String> names(History history) {
+    private List<String> names(RunHistory history) {
         return checker.check(history).anomalies().stream().map(Anomaly::name).toList();
     }
 
@@ -56,7 +56,7 @@ class CounterCheckerTest {
 
     @Test
     void whatFailed_orWasMadeVoid_isNotCounted() {
-        var failed = new Script().invoke(1, "add", tree(0L, 1L)).fail(1, Failure.Kind.NOT_SENT);
+        var failed = new Script().invoke(1, "add", tree(0L, 1L)).fail(1, OpFailure.Kind.NOT_SENT);
         var isVoid = unknown(1).call("outcome", outcome("aborted", 0));
 
         assertThat(names(failed.call("read", tree(0L, 1L)))).containsExactly("double-apply");
@@ -95,7 +95,7 @@ class CounterCheckerTest {
 
     @Test
     void whatCertainlyFailed_isNotCommitted() {
-        var failed = new Script().invoke(1, "add", tree(0L, 1L)).fail(1, Failure.Kind.NOT_SENT);
+        var failed = new Script().invoke(1, "add", tree(0L, 1L)).fail(1, OpFailure.Kind.NOT_SENT);
 
         assertThat(names(failed.call("outcome", outcome("committed", 5))))
                 .containsExactly("phantom");
@@ -135,7 +135,7 @@ class CounterCheckerTest {
                                     ? new Simulation.Call(
                                             "add",
                                             tree(0L, id),
-                                            About.NOTHING,
+                                            CallMetadata.NOTHING,
                                             () ->
                                                     new Simulation.Answer(
                                                             tree(0L, id), simulation.put("c", id)))
@@ -155,10 +155,10 @@ class CounterCheckerTest {
         assertThat(names(off(history, read.index(), -30))).containsExactly("lost-write");
     }
 
-    private static History off(History history, long read, long by) {
+    private static RunHistory off(RunHistory history, long read, long by) {
         return Script.changed(
                 history,
                 e -> e.index() == read,
-                e -> Script.withValue(e, tree(0L, Tree.number(e.value(), 1) + by)));
+                e -> Script.withValue(e, tree(0L, EventValues.number(e.value(), 1) + by)));
     }
 }

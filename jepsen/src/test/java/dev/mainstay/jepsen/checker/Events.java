@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +20,7 @@ final class Events {
     }
 
     static Event failed(Event event, @Nullable Object value) {
-        var failure = new Failure(Failure.Kind.NOT_SENT, "");
+        var failure = new OpFailure(OpFailure.Kind.NOT_SENT, "");
         return changed(event, Event.Type.FAIL, value, failure);
     }
 
@@ -30,7 +30,7 @@ final class Events {
     }
 
     private static Event changed(
-            Event event, Event.Type type, @Nullable Object value, @Nullable Failure failure) {
+            Event event, Event.Type type, @Nullable Object value, @Nullable OpFailure failure) {
         return new Event(
                 event.index(),
                 event.nanos(),
@@ -43,16 +43,16 @@ final class Events {
                 event.about());
     }
 
-    static History map(History history, UnaryOperator<Event> change) {
-        return new History(history.events().stream().map(change).toList());
+    static RunHistory map(RunHistory history, UnaryOperator<Event> change) {
+        return new RunHistory(history.events().stream().map(change).toList());
     }
 
-    static History replace(History history, Event old, Event event) {
+    static RunHistory replace(RunHistory history, Event old, Event event) {
         return map(history, each -> each.index() == old.index() ? event : each);
     }
 
     /// The completion of `op` now comes just before the event `before`.
-    static History endEarlier(History history, Op op, Event before) {
+    static RunHistory endEarlier(RunHistory history, Op op, Event before) {
         var end = Objects.requireNonNull(op.completion());
         List<Event> events = new ArrayList<>(history.events());
         events.remove((int) end.index());
@@ -60,7 +60,7 @@ final class Events {
         return renumbered(events);
     }
 
-    private static History renumbered(List<Event> events) {
+    private static RunHistory renumbered(List<Event> events) {
         List<Event> numbered = new ArrayList<>();
         for (var event : events) {
             numbered.add(
@@ -75,7 +75,7 @@ final class Events {
                             event.failure(),
                             event.about()));
         }
-        return new History(numbered);
+        return new RunHistory(numbered);
     }
 
     /// Everybody else than before.

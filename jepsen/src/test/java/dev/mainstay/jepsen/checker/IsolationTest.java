@@ -4,8 +4,8 @@ import static dev.mainstay.jepsen.checker.Story.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.checker.AppendSimulation.Mode;
-import dev.mainstay.jepsen.checker.Verdict.Outcome;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.checker.CheckerVerdict.Outcome;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,24 +24,24 @@ class IsolationTest {
 
     private static final int SEEDS = 30;
 
-    private static History run(Mode mode, long seed) {
+    private static RunHistory run(Mode mode, long seed) {
         return new AppendSimulation(new SplittableRandom(seed), mode, 0.02).run(300, 20);
     }
 
-    private static Set<String> anomalies(Level level, History history) {
+    private static Set<String> anomalies(IsolationLevel level, RunHistory history) {
         var names = new HashSet<String>();
         new ListAppend(level).check(history).anomalies().forEach(a -> names.add(a.name()));
         return names;
     }
 
-    private static void assertKeeps(Mode mode, Level level) {
+    private static void assertKeeps(Mode mode, IsolationLevel level) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertThat(anomalies(level, run(mode, seed))).as("%s, seed %d", mode, seed).isEmpty();
         }
     }
 
     /// Every seed is convicted; all names ever given are these.
-    private static void assertBreaks(Mode mode, Level level, String... names) {
+    private static void assertBreaks(Mode mode, IsolationLevel level, String... names) {
         var seen = new HashSet<String>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             var anomalies = anomalies(level, run(mode, seed));
@@ -53,20 +53,20 @@ class IsolationTest {
 
     @Test
     void aSerialStore_isStrictlySerializable() {
-        assertKeeps(Mode.SERIAL, Level.STRICT_SERIALIZABLE);
+        assertKeeps(Mode.SERIAL, IsolationLevel.STRICT_SERIALIZABLE);
     }
 
     @Test
     void aStoreOfSnapshots_keepsSnapshots_butSkewsWrites() {
-        assertKeeps(Mode.SNAPSHOT, Level.SNAPSHOT);
-        assertBreaks(Mode.SNAPSHOT, Level.SERIALIZABLE, "G2-item");
+        assertKeeps(Mode.SNAPSHOT, IsolationLevel.SNAPSHOT);
+        assertBreaks(Mode.SNAPSHOT, IsolationLevel.SERIALIZABLE, "G2-item");
     }
 
     @Test
     void withoutFirstCommitterWins_updatesAreLost() {
         var names = new HashSet<String>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            var anomalies = anomalies(Level.SNAPSHOT, run(Mode.SNAPSHOT_LAST_WINS, seed));
+            var anomalies = anomalies(IsolationLevel.SNAPSHOT, run(Mode.SNAPSHOT_LAST_WINS, seed));
             assertThat(anomalies).as("seed %d", seed).isNotEmpty();
             names.addAll(anomalies);
         }
@@ -75,10 +75,10 @@ class IsolationTest {
 
     @Test
     void aStoreThatReadsWhatIsCommitted_doesNotKeepSnapshots() {
-        assertKeeps(Mode.READ_COMMITTED, Level.READ_COMMITTED);
+        assertKeeps(Mode.READ_COMMITTED, IsolationLevel.READ_COMMITTED);
         assertBreaks(
                 Mode.READ_COMMITTED,
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 "G-single",
                 "G-nonadjacent",
                 "lost-update",
@@ -89,7 +89,8 @@ class IsolationTest {
     void aStoreThatReadsWhatIsNotCommitted_isConvictedOfThat() {
         var names = new HashSet<String>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            var anomalies = anomalies(Level.READ_COMMITTED, run(Mode.READ_UNCOMMITTED, seed));
+            var anomalies =
+                    anomalies(IsolationLevel.READ_COMMITTED, run(Mode.READ_UNCOMMITTED, seed));
             assertThat(anomalies).as("seed %d", seed).isNotEmpty();
             names.addAll(anomalies);
         }
@@ -98,9 +99,9 @@ class IsolationTest {
 
     @Test
     void aStoreWithStaleReads_isSerializable_butNotByTheClock() {
-        assertKeeps(Mode.STALE_READS, Level.SERIALIZABLE);
+        assertKeeps(Mode.STALE_READS, IsolationLevel.SERIALIZABLE);
         for (long seed = 1; seed <= SEEDS; seed++) {
-            var names = anomalies(Level.STRICT_SERIALIZABLE, run(Mode.STALE_READS, seed));
+            var names = anomalies(IsolationLevel.STRICT_SERIALIZABLE, run(Mode.STALE_READS, seed));
             assertThat(names)
                     .isNotEmpty()
                     .allMatch(name -> name.endsWith("-process") || name.endsWith("-realtime"));
@@ -108,12 +109,12 @@ class IsolationTest {
     }
 
     private static void assertConvicts(
-            long seed, BiFunction<History, SplittableRandom, Optional<History>> mutation) {
+            long seed, BiFunction<RunHistory, SplittableRandom, Optional<RunHistory>> mutation) {
         var history = run(Mode.SERIAL, seed);
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 5; i++) {
             var mutant = mutation.apply(history, random).orElseThrow();
-            assertThat(anomalies(Level.STRICT_SERIALIZABLE, mutant)).isNotEmpty();
+            assertThat(anomalies(IsolationLevel.STRICT_SERIALIZABLE, mutant)).isNotEmpty();
         }
     }
 
@@ -145,7 +146,7 @@ class IsolationTest {
     void otherNames_doNotMatter() {
         for (var mode : Mode.values()) {
             var history = run(mode, 1);
-            for (var level : Level.values()) {
+            for (var level : IsolationLevel.values()) {
                 var checker = new ListAppend(level);
                 assertThat(places(checker.check(renamed(history))))
                         .isEqualTo(places(checker.check(history)));
@@ -153,11 +154,11 @@ class IsolationTest {
         }
     }
 
-    private static List<List<Long>> places(Verdict verdict) {
+    private static List<List<Long>> places(CheckerVerdict verdict) {
         return verdict.anomalies().stream().map(Anomaly::events).toList();
     }
 
-    private static History renamed(History history) {
+    private static RunHistory renamed(RunHistory history) {
         return Events.map(
                 history,
                 event -> {
@@ -184,7 +185,7 @@ class IsolationTest {
         var random = new SplittableRandom(1);
         var history = new AppendSimulation(random, Mode.SERIAL, 0.01).run(100_000, 100);
 
-        var verdict = new ListAppend(Level.STRICT_SERIALIZABLE).check(history);
+        var verdict = new ListAppend(IsolationLevel.STRICT_SERIALIZABLE).check(history);
 
         assertThat(verdict.anomalies()).isEmpty();
         assertThat(verdict.counts()).containsEntry("keys", 100L);
@@ -195,7 +196,7 @@ class IsolationTest {
         var random = new SplittableRandom(1);
         var history = new AppendSimulation(random, Mode.SNAPSHOT, 0.01).run(100_000, 100);
 
-        var verdict = new ListAppend(Level.SNAPSHOT).check(history);
+        var verdict = new ListAppend(IsolationLevel.SNAPSHOT).check(history);
 
         assertThat(verdict.outcome()).isEqualTo(Outcome.VALID);
         assertThat(verdict.counts().get("allowed G2-item")).isPositive();

@@ -3,8 +3,8 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// Leases of two seconds, and a slack of one.
 class LeaseCheckerTest {
 
-    private static final About STRICT = About.node("n1").withMode("strict");
+    private static final CallMetadata STRICT = CallMetadata.node("n1").withMode("strict");
 
     private final LeaseChecker checker = new LeaseChecker(Duration.ofSeconds(1));
 
@@ -36,7 +36,7 @@ class LeaseCheckerTest {
     /// Until then, the leader of a term is seen twice a second.
     private static Script leader(Script script, long term, long fromMillis, long toMillis) {
         for (var millis = fromMillis; millis <= toMillis; millis += 500) {
-            script.at(millis).call("term", tree("n0"), About.node("n0").at(0, term));
+            script.at(millis).call("term", tree("n0"), CallMetadata.node("n0").at(0, term));
         }
         return script;
     }
@@ -87,7 +87,7 @@ class LeaseCheckerTest {
 
     @Test
     void aRevokeThatFailed_excusesNothing() {
-        var refused = granted().invoke(1, "revoke", tree(1L)).fail(1, Failure.Kind.REFUSED);
+        var refused = granted().invoke(1, "revoke", tree(1L)).fail(1, OpFailure.Kind.REFUSED);
 
         assertThat(names(look(refused, 500, 0))).containsExactly("expired-early");
     }

@@ -3,8 +3,8 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +36,7 @@ class LeaseMutationTest {
     private record Sight(Op op, List<Op> others, List<Op> terms) {
 
         boolean isAlive() {
-            return Tree.number(op.value(), 1) > 0;
+            return EventValues.number(op.value(), 1) > 0;
         }
 
         boolean isAfter(String function) {
@@ -86,7 +86,8 @@ class LeaseMutationTest {
 
         private static boolean isRenewal(Op op) {
             return is(op, "grant")
-                    || (is(op, "keepalive") && !(op.isOk() && Tree.number(op.value(), 1) == 0));
+                    || (is(op, "keepalive")
+                            && !(op.isOk() && EventValues.number(op.value(), 1) == 0));
         }
 
         private static long sent(Op op) {
@@ -94,19 +95,20 @@ class LeaseMutationTest {
         }
 
         private static long seconds(Op op) {
-            return Duration.ofSeconds(Tree.number(op.value(), 1)).toNanos();
+            return Duration.ofSeconds(EventValues.number(op.value(), 1)).toNanos();
         }
     }
 
     /// Each answer of `function` that is picked by `which` says the opposite.
-    private static Function<History, Stream<List<Event>>> opposite(
+    private static Function<RunHistory, Stream<List<Event>>> opposite(
             String function, Predicate<Sight> which) {
         return history -> {
             var terms = history.ops().stream().filter(op -> Sight.is(op, "term")).toList();
             var leases =
                     history.ops().stream()
                             .filter(op -> !Sight.is(op, "term"))
-                            .collect(Collectors.groupingBy(op -> Tree.number(op.value(), 0)));
+                            .collect(
+                                    Collectors.groupingBy(op -> EventValues.number(op.value(), 0)));
             return leases.values().stream()
                     .flatMap(ops -> ops.stream().map(op -> new Sight(op, without(ops, op), terms)))
                     .filter(sight -> Sight.is(sight.op(), function) && sight.op().isOk())
@@ -120,7 +122,7 @@ class LeaseMutationTest {
     }
 
     private static Event opposite(Sight sight) {
-        var lease = Tree.number(sight.op().value(), 0);
+        var lease = EventValues.number(sight.op().value(), 0);
         return Events.with(end(sight.op()), tree(lease, sight.isAlive() ? 0L : 1L));
     }
 

@@ -4,8 +4,8 @@ import static dev.mainstay.jepsen.checker.Script.tree;
 
 import dev.mainstay.jepsen.checker.Simulation.Answer;
 import dev.mainstay.jepsen.checker.Simulation.Call;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -25,7 +25,7 @@ final class LeaseSimulation {
     private static final int PAUSE_MILLIS_MAX = 100;
     private static final int LATE_MILLIS_MAX = 500;
     private static final int LOOKED_AT_AFTER_MILLIS = 3_000;
-    private static final About STRICT = About.node("n1").withMode("strict");
+    private static final CallMetadata STRICT = CallMetadata.node("n1").withMode("strict");
 
     private final Simulation simulation;
     private final List<Lease> leases = new ArrayList<>();
@@ -36,7 +36,7 @@ final class LeaseSimulation {
         simulation = new Simulation(seed);
     }
 
-    static History valid(long seed) {
+    static RunHistory valid(long seed) {
         var world = new LeaseSimulation(seed);
         return world.simulation.run(STEPS, world::next);
     }
@@ -96,7 +96,7 @@ final class LeaseSimulation {
             leases.stream().filter(Lease::isAlive).forEach(Lease::renew);
         }
         if (random(3) == 0) {
-            simulation.script.call("term", tree("n0"), About.node("n0").at(0, term));
+            simulation.script.call("term", tree("n0"), CallMetadata.node("n0").at(0, term));
         }
     }
 
@@ -105,7 +105,7 @@ final class LeaseSimulation {
         return new Call(
                 function,
                 asked,
-                About.NOTHING,
+                CallMetadata.NOTHING,
                 () -> random(10) == 0 ? Simulation.DECLINED : effect.get());
     }
 

@@ -3,9 +3,9 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Story.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.checker.Verdict.Outcome;
-import dev.mainstay.jepsen.history.Failure.Kind;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.checker.CheckerVerdict.Outcome;
+import dev.mainstay.jepsen.history.OpFailure.Kind;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -38,7 +38,7 @@ class LinearizabilityTest {
         return assertInvalid(story.history());
     }
 
-    private static Anomaly assertInvalid(History history) {
+    private static Anomaly assertInvalid(RunHistory history) {
         var verdict = CHECKER.check(history);
         assertThat(verdict.outcome()).isEqualTo(Outcome.INVALID);
         assertThat(verdict.anomalies()).extracting(Anomaly::name).containsOnly("not-linearizable");
@@ -302,10 +302,10 @@ class LinearizabilityTest {
     }
 
     /// What is shown is impossible by itself, at most by leaving the end of a call open.
-    private static void assertProven(Verdict verdict, History history) {
+    private static void assertProven(CheckerVerdict verdict, RunHistory history) {
         var shown = verdict.anomalies().getFirst().events();
         var part =
-                new History(
+                new RunHistory(
                         history.events().stream().filter(e -> shown.contains(e.index())).toList());
         assertThat(RegisterOracle.isPossible(part)).as("%s", part.events()).isFalse();
     }

@@ -5,9 +5,9 @@ import static dev.mainstay.jepsen.checker.Story.list;
 import static dev.mainstay.jepsen.checker.Story.r;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.checker.Verdict.Outcome;
-import dev.mainstay.jepsen.history.Failure.Kind;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.checker.CheckerVerdict.Outcome;
+import dev.mainstay.jepsen.history.OpFailure.Kind;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,22 +15,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ListAppendTest {
 
-    private static Verdict check(Level level, Story story) {
+    private static CheckerVerdict check(IsolationLevel level, Story story) {
         return check(level, story.history());
     }
 
-    private static Verdict check(Level level, History history) {
+    private static CheckerVerdict check(IsolationLevel level, RunHistory history) {
         return new ListAppend(level).check(history);
     }
 
     private static void assertValid(Story story) {
-        var verdict = check(Level.STRICT_SERIALIZABLE, story);
+        var verdict = check(IsolationLevel.STRICT_SERIALIZABLE, story);
         assertThat(verdict.anomalies()).isEmpty();
     }
 
     /// Convicted from this level on, by an anomaly of this name, and not by weaker claims.
-    private static Anomaly assertConvicts(String name, Level weakest, Story story) {
-        for (var level : Level.values()) {
+    private static Anomaly assertConvicts(String name, IsolationLevel weakest, Story story) {
+        for (var level : IsolationLevel.values()) {
             var verdict = check(level, story);
             if (level.compareTo(weakest) < 0) {
                 assertThat(verdict.anomalies()).as("%s", level).isEmpty();
@@ -73,7 +73,7 @@ class ListAppendTest {
         var anomaly =
                 assertConvicts(
                         "G0",
-                        Level.READ_COMMITTED,
+                        IsolationLevel.READ_COMMITTED,
                         new Story()
                                 .begin(0, a("x", 1), a("y", 1))
                                 .txn(1, a("x", 2), a("y", 2))
@@ -96,7 +96,7 @@ class ListAppendTest {
     void aReadOfAFailedAppend_isG1a() {
         assertConvicts(
                 "G1a",
-                Level.READ_COMMITTED,
+                IsolationLevel.READ_COMMITTED,
                 new Story().begin(0, a("x", 1)).fail(0, Kind.CONFLICT).txn(1, r("x", 1)));
     }
 
@@ -104,7 +104,7 @@ class ListAppendTest {
     void aReadBetweenTwoAppendsOfOne_isG1b() {
         assertConvicts(
                 "G1b",
-                Level.READ_COMMITTED,
+                IsolationLevel.READ_COMMITTED,
                 new Story()
                         .begin(0, a("x", 1), a("x", 2))
                         .txn(1, r("x", 1))
@@ -117,7 +117,7 @@ class ListAppendTest {
         var anomaly =
                 assertConvicts(
                         "G1c",
-                        Level.READ_COMMITTED,
+                        IsolationLevel.READ_COMMITTED,
                         new Story()
                                 .begin(0, a("x", 1), r("y"))
                                 .txn(1, a("y", 1), r("x", 1))
@@ -131,7 +131,7 @@ class ListAppendTest {
         var anomaly =
                 assertConvicts(
                         "G-single",
-                        Level.SNAPSHOT,
+                        IsolationLevel.SNAPSHOT,
                         new Story()
                                 .begin(0, r("x"), r("y"))
                                 .txn(1, a("x", 1), a("y", 1))
@@ -145,7 +145,7 @@ class ListAppendTest {
     void twoReadersThatSeeTwoWritesInTwoOrders_areALongFork() {
         assertConvicts(
                 "G-nonadjacent",
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 new Story()
                         .begin(0, a("x", 1))
                         .begin(1, a("y", 1))
@@ -161,7 +161,7 @@ class ListAppendTest {
         assertValid(new Story().txn(0, a("x", 1)).look(1, r("x", 1)).look(2, r("x")));
         assertConvicts(
                 "G-single-process",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story().txn(0, a("x", 1)).look(1, r("x", 1)).look(1, r("x")));
     }
 
@@ -169,7 +169,7 @@ class ListAppendTest {
     void aLook_doesNotExcuseALaterTransaction() {
         assertConvicts(
                 "G-single-realtime",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story().txn(0, a("x", 1)).look(1, r("x")).txn(2, r("x")).txn(3, r("x", 1)));
     }
 
@@ -177,7 +177,7 @@ class ListAppendTest {
     void twoLooksThatSeeTwoWritesInTwoOrders_areALongFork() {
         assertConvicts(
                 "G-nonadjacent",
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 new Story()
                         .begin(0, a("x", 1))
                         .begin(1, a("y", 1))
@@ -195,24 +195,25 @@ class ListAppendTest {
                         .txn(1, r("y"), a("x", 1))
                         .ok(0, list(r("x"), a("y", 1)));
 
-        var anomaly = assertConvicts("G2-item", Level.SERIALIZABLE, unseen);
+        var anomaly = assertConvicts("G2-item", IsolationLevel.SERIALIZABLE, unseen);
         assertThat(anomaly.explanation()).contains("was seen by nobody, so it comes later");
-        assertThat(check(Level.SNAPSHOT, unseen).counts()).containsEntry("allowed G2-item", 1L);
-        assertConvicts("G2-item", Level.SERIALIZABLE, unseen.txn(2, r("x", 1), r("y", 1)));
+        assertThat(check(IsolationLevel.SNAPSHOT, unseen).counts())
+                .containsEntry("allowed G2-item", 1L);
+        assertConvicts("G2-item", IsolationLevel.SERIALIZABLE, unseen.txn(2, r("x", 1), r("y", 1)));
     }
 
     @Test
     void twoThatReadAndAppendToOneVersion_areALostUpdate() {
         assertConvicts(
                 "lost-update",
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 new Story()
                         .begin(0, r("x"), a("x", 1))
                         .txn(1, r("x"), a("x", 2))
                         .ok(0, list(r("x"), a("x", 1))));
         assertConvicts(
                 "lost-update",
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 new Story()
                         .txn(2, a("x", 7))
                         .begin(0, r("x"), a("x", 1))
@@ -223,26 +224,30 @@ class ListAppendTest {
 
     @Test
     void anOwnAppendThatIsNotSeen_isInternal() {
-        assertConvicts("internal", Level.READ_COMMITTED, new Story().txn(0, a("x", 1), r("x")));
+        assertConvicts(
+                "internal", IsolationLevel.READ_COMMITTED, new Story().txn(0, a("x", 1), r("x")));
         assertConvicts(
                 "internal",
-                Level.READ_COMMITTED,
+                IsolationLevel.READ_COMMITTED,
                 new Story().begin(1, a("x", 2)).txn(0, a("x", 1), r("x", 1, 2)).ok(1));
-        assertConvicts("internal", Level.READ_COMMITTED, new Story().txn(0, r("x", 1), a("x", 1)));
+        assertConvicts(
+                "internal",
+                IsolationLevel.READ_COMMITTED,
+                new Story().txn(0, r("x", 1), a("x", 1)));
     }
 
     @Test
     void aListThatChangesUnderATransaction_isUnrepeatable() {
         assertConvicts(
                 "unrepeatable-read",
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 new Story()
                         .begin(0, r("x"), r("x"))
                         .txn(1, a("x", 1))
                         .ok(0, list(r("x"), r("x", 1))));
         assertConvicts(
                 "unrepeatable-read",
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 new Story()
                         .begin(0, r("x"), a("x", 2), r("x"))
                         .txn(1, a("x", 1))
@@ -253,14 +258,14 @@ class ListAppendTest {
     void anElementThatIsThereTwice_isADuplicate() {
         var story = new Story().txn(0, a("x", 1)).txn(0, a("x", 2)).txn(1, r("x", 1, 2, 1));
 
-        assertConvicts("duplicate-elements", Level.READ_COMMITTED, story);
+        assertConvicts("duplicate-elements", IsolationLevel.READ_COMMITTED, story);
     }
 
     @Test
     void readsThatAreNoBeginningOfEachOther_areIncompatible() {
         assertConvicts(
                 "incompatible-order",
-                Level.READ_COMMITTED,
+                IsolationLevel.READ_COMMITTED,
                 new Story()
                         .begin(0, a("x", 1))
                         .begin(1, a("x", 2))
@@ -274,7 +279,7 @@ class ListAppendTest {
     void anElementThatNobodyAppended_isGarbage() {
         assertConvicts(
                 "garbage-read",
-                Level.READ_COMMITTED,
+                IsolationLevel.READ_COMMITTED,
                 new Story().txn(0, a("x", 1)).txn(1, r("x", 1, 9)));
     }
 
@@ -282,19 +287,19 @@ class ListAppendTest {
     void aClientThatDoesNotSeeItsOwnPast_breaksItsSession() {
         assertConvicts(
                 "G-single-process",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story().txn(0, a("x", 1)).txn(0, r("x")).txn(1, r("x", 1)));
         assertConvicts(
                 "G1c-process",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story().txn(0, r("x", 1)).txn(0, a("x", 1)));
         assertConvicts(
                 "G0-process",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story().txn(0, a("x", 2)).txn(0, a("x", 1)).txn(1, r("x", 1, 2)));
         assertConvicts(
                 "G-nonadjacent-process",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story()
                         .begin(0, a("x", 1))
                         .txn(1, a("y", 1))
@@ -310,7 +315,7 @@ class ListAppendTest {
         var anomaly =
                 assertConvicts(
                         "G-single-realtime",
-                        Level.STRICT_SERIALIZABLE,
+                        IsolationLevel.STRICT_SERIALIZABLE,
                         new Story().txn(0, a("x", 1)).txn(1, r("x")));
 
         assertThat(anomaly.events()).containsExactly(0L, 1L, 2L, 3L);
@@ -323,15 +328,15 @@ class ListAppendTest {
     void whatContradictsTheClock_isOfRealtime() {
         assertConvicts(
                 "G0-realtime",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story().txn(0, a("x", 2)).txn(1, a("x", 1)).txn(2, r("x", 1, 2)));
         assertConvicts(
                 "G1c-realtime",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story().txn(0, r("x", 1)).txn(1, a("x", 1)));
         assertConvicts(
                 "G2-item-realtime",
-                Level.STRICT_SERIALIZABLE,
+                IsolationLevel.STRICT_SERIALIZABLE,
                 new Story()
                         .begin(0, a("x", 1), r("y"))
                         .txn(1, a("y", 1))
@@ -348,7 +353,9 @@ class ListAppendTest {
 
         var anomaly =
                 assertConvicts(
-                        "G-single-realtime", Level.STRICT_SERIALIZABLE, story.txn(9, r("x")));
+                        "G-single-realtime",
+                        IsolationLevel.STRICT_SERIALIZABLE,
+                        story.txn(9, r("x")));
         assertThat(anomaly.events()).containsExactly(0L, 1L, 42L, 43L);
     }
 
@@ -363,7 +370,7 @@ class ListAppendTest {
     void anUnknownTransactionOfWhichAnythingWasSeen_happenedAsAWhole() {
         assertConvicts(
                 "G-single",
-                Level.SNAPSHOT,
+                IsolationLevel.SNAPSHOT,
                 new Story().begin(0, a("x", 1), a("y", 1)).info(0).txn(1, r("x", 1), r("y")));
     }
 
@@ -371,7 +378,8 @@ class ListAppendTest {
     void aValueAppendedTwiceByTheClients_givesNoVerdict() {
         var story = new Story().txn(0, a("x", 1)).txn(1, a("x", 1));
 
-        assertThat(check(Level.READ_COMMITTED, story).outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(check(IsolationLevel.READ_COMMITTED, story).outcome())
+                .isEqualTo(Outcome.UNKNOWN);
     }
 
     @Test
@@ -381,7 +389,7 @@ class ListAppendTest {
             story.txn(i % 5, r("x"), a("x", i));
         }
 
-        var verdict = check(Level.STRICT_SERIALIZABLE, story);
+        var verdict = check(IsolationLevel.STRICT_SERIALIZABLE, story);
 
         assertThat(verdict.outcome()).isEqualTo(Outcome.INVALID);
         assertThat(verdict.counts().get("dependencies")).isLessThan(2_000_000);
@@ -397,10 +405,10 @@ class ListAppendTest {
             boolean isSerializable = AppendOracle.isSerializable(history, false);
             boolean isStrict = AppendOracle.isSerializable(history, true);
 
-            assertThat(check(Level.SERIALIZABLE, history).isValid())
+            assertThat(check(IsolationLevel.SERIALIZABLE, history).isValid())
                     .as("serializable: %s", history.events())
                     .isEqualTo(isSerializable);
-            assertThat(check(Level.STRICT_SERIALIZABLE, history).isValid())
+            assertThat(check(IsolationLevel.STRICT_SERIALIZABLE, history).isValid())
                     .as("strict: %s", history.events())
                     .isEqualTo(isStrict);
             invalid += isSerializable ? 0 : 1;
@@ -417,7 +425,7 @@ class ListAppendTest {
         for (int i = 0; i < 1_000; i++) {
             var history = AppendSimulation.small(random.split());
             boolean isSnapshot = AppendOracle.isSnapshot(history);
-            boolean isFound = !check(Level.SNAPSHOT, history).isValid();
+            boolean isFound = !check(IsolationLevel.SNAPSHOT, history).isValid();
 
             // Of two appends that nobody saw the order is not known, and not guessed.
             if (AppendOracle.isEverythingSeen(history)) {

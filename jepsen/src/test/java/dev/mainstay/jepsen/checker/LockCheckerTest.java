@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,7 @@ class LockCheckerTest {
     }
 
     private static Script fenced(Script script, long token, long revision) {
-        return script.call("fenced", tree(0L, token, 1L), About.NOTHING.at(revision, 0));
+        return script.call("fenced", tree(0L, token, 1L), CallMetadata.NOTHING.at(revision, 0));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -29,11 +29,11 @@ class LockMutationTest {
         }
 
         long firstToken() {
-            return Tree.number(first.value(), 1);
+            return EventValues.number(first.value(), 1);
         }
 
         long secondToken() {
-            return Tree.number(second.value(), 1);
+            return EventValues.number(second.value(), 1);
         }
 
         Event firstEnd() {
@@ -50,7 +50,7 @@ class LockMutationTest {
         }
     }
 
-    private static Stream<Pair> pairs(History history, String first, String second) {
+    private static Stream<Pair> pairs(RunHistory history, String first, String second) {
         var seconds = history.ops().stream().filter(op -> op.function().equals(second)).toList();
         return history.ops().stream()
                 .filter(op -> op.isOk() && op.function().equals(first))
@@ -60,7 +60,7 @@ class LockMutationTest {
     }
 
     private static long lock(Op op) {
-        return Tree.number(op.value(), 0);
+        return EventValues.number(op.value(), 0);
     }
 
     @Test

@@ -4,8 +4,8 @@ import static dev.mainstay.jepsen.checker.Script.tree;
 
 import dev.mainstay.jepsen.checker.Simulation.Answer;
 import dev.mainstay.jepsen.checker.Simulation.Call;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -29,7 +29,7 @@ final class LockSimulation {
         }
     }
 
-    static History valid(long seed) {
+    static RunHistory valid(long seed) {
         var world = new LockSimulation(seed);
         return world.simulation.run(STEPS, world::next);
     }
@@ -71,7 +71,7 @@ final class LockSimulation {
     }
 
     private static Call call(String function, Object asked, Supplier<Answer> effect) {
-        return new Call(function, asked, About.NOTHING, effect);
+        return new Call(function, asked, CallMetadata.NOTHING, effect);
     }
 
     private Call acquire(Lock lock) {

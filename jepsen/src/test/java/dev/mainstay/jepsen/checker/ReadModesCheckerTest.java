@@ -3,10 +3,10 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ class ReadModesCheckerTest {
         return names(script.history());
     }
 
-    private List<String> names(History history) {
+    private List<String> names(RunHistory history) {
         return checker.check(history).anomalies().stream().map(Anomaly::name).toList();
     }
 
@@ -52,7 +52,10 @@ class ReadModesCheckerTest {
     private static Script readBy(
             Script script, String client, String mode, long revision, long token, Object rows) {
         return script.invoke(
-                        2, "read", tree(client, token, null, null), About.node("n1").withMode(mode))
+                        2,
+                        "read",
+                        tree(client, token, null, null),
+                        CallMetadata.node("n1").withMode(mode))
                 .ok(2, tree(client, token, -1L, rows), revision);
     }
 
@@ -73,7 +76,7 @@ class ReadModesCheckerTest {
                                 2,
                                 "read",
                                 tree("r", 0L, null, null, null),
-                                About.node("n1").withMode("strict"))
+                                CallMetadata.node("n1").withMode("strict"))
                         .ok(2, tree("r", 0L, -1L, tree(), 0L), 0);
 
         assertThat(new CountedReadModes().check(script.history()).anomalies())
@@ -89,8 +92,8 @@ class ReadModesCheckerTest {
                             2,
                             "read",
                             tree("r", 0L, null, null),
-                            About.node("n1").withMode("bounded:9"))
-                    .fail(2, Failure.Kind.REFUSED);
+                            CallMetadata.node("n1").withMode("bounded:9"))
+                    .fail(2, OpFailure.Kind.REFUSED);
         }
 
         assertThat(names(refused)).containsExactly("never-answered");
@@ -119,7 +122,11 @@ class ReadModesCheckerTest {
     @Test
     void aClaimedStaleness_isTrue() {
         var script = put(1, 5).at(300);
-        script.invoke(2, "read", tree("r", 0L, null, null), About.node("n1").withMode("local"))
+        script.invoke(
+                        2,
+                        "read",
+                        tree("r", 0L, null, null),
+                        CallMetadata.node("n1").withMode("local"))
                 .ok(2, tree("r", 0L, 100L, tree()), 4);
 
         assertThat(names(script)).containsExactly("false-staleness");
@@ -154,7 +161,7 @@ class ReadModesCheckerTest {
     @Test
     void whatNobodyWrote_isAPhantom_andWhatIsWrittenTwiceADoubleApply() {
         var failed = new Script().invoke(1, "write", tree("w", "put", "k", 1L));
-        failed.fail(1, Failure.Kind.NOT_SENT);
+        failed.fail(1, OpFailure.Kind.NOT_SENT);
 
         assertThat(names(read(new Script(), "local", 5, 9, 5))).containsExactly("phantom");
         assertThat(names(read(failed, "local", 5, 1, 5))).containsExactly("phantom");
@@ -217,7 +224,7 @@ class ReadModesCheckerTest {
         assertThat(names(empty)).contains("wrong-content");
     }
 
-    private static History valid(long seed) {
+    private static RunHistory valid(long seed) {
         var simulation = new Simulation(seed);
         var values = new long[1];
         return simulation.run(
@@ -229,7 +236,7 @@ class ReadModesCheckerTest {
                             ? new Simulation.Call(
                                     "write",
                                     tree("w", "put", key, value),
-                                    About.NOTHING,
+                                    CallMetadata.NOTHING,
                                     () ->
                                             new Simulation.Answer(
                                                     tree("w", "put", key, value),
@@ -237,7 +244,7 @@ class ReadModesCheckerTest {
                             : new Simulation.Call(
                                     "read",
                                     tree("r", 0L, null, null),
-                                    About.node("n1").withMode("strict"),
+                                    CallMetadata.node("n1").withMode("strict"),
                                     () -> shown(simulation));
                 });
     }

@@ -17,9 +17,9 @@ class RegisterModelTest {
 
     private static boolean isPossible(List<Call> calls) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-        var result = new Search(calls, MODEL.initial(), deadline).run();
-        assertThat(result).isNotEqualTo(Search.Result.OVERDUE);
-        return result == Search.Result.POSSIBLE;
+        var result = new LinearizationSearch(calls, MODEL.initial(), deadline).run();
+        assertThat(result).isNotEqualTo(LinearizationSearch.Result.OVERDUE);
+        return result == LinearizationSearch.Result.POSSIBLE;
     }
 
     /// Otherwise a proof that was made smaller would prove nothing.

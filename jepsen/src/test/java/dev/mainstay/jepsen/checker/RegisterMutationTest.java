@@ -3,8 +3,8 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Story.list;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.checker.Verdict.Outcome;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.checker.CheckerVerdict.Outcome;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,14 +18,14 @@ class RegisterMutationTest {
 
     private static final Linearizability CHECKER = new Linearizability(new RegisterModel());
 
-    private static History valid(long seed) {
+    private static RunHistory valid(long seed) {
         var history = new RegisterSimulation(new SplittableRandom(seed), 0.02).run(10, 60);
         assertThat(CHECKER.check(history).outcome()).isEqualTo(Outcome.VALID);
         return history;
     }
 
     private static void assertConvicts(
-            long seed, BiFunction<History, SplittableRandom, Optional<History>> mutation) {
+            long seed, BiFunction<RunHistory, SplittableRandom, Optional<RunHistory>> mutation) {
         var history = valid(seed);
         var random = new SplittableRandom(seed);
         for (int i = 0; i < 5; i++) {
@@ -74,7 +74,7 @@ class RegisterMutationTest {
                 .isEqualTo(anomalies.stream().map(Anomaly::events).toList());
     }
 
-    private static History renamed(History history) {
+    private static RunHistory renamed(RunHistory history) {
         return Events.map(
                 history,
                 event -> {

@@ -2,8 +2,8 @@ package dev.mainstay.jepsen.checker;
 
 import static dev.mainstay.jepsen.checker.Story.list;
 
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,14 +27,14 @@ final class RegisterMutations {
         return Objects.requireNonNull(((List<?>) Objects.requireNonNull(op.value())).get(1));
     }
 
-    private static List<Op> reads(History history) {
+    private static List<Op> reads(RunHistory history) {
         return history.ops().stream()
                 .filter(op -> op.isOk() && op.function().equals("read"))
                 .toList();
     }
 
     /// Writers of values, by key and value; what failed is none.
-    private static Map<Object, Op> writers(History history) {
+    private static Map<Object, Op> writers(RunHistory history) {
         Map<Object, Op> writers = new HashMap<>();
         for (var op : history.ops()) {
             if (!op.function().equals("read") && (op.isOk() || op.isUnknown())) {
@@ -56,7 +56,7 @@ final class RegisterMutations {
     private record Pair(Op first, Op second) {}
 
     /// Two reads of one key swap what they saw: the first then saw what was not yet being written.
-    static Optional<History> swapReads(History history, SplittableRandom random) {
+    static Optional<RunHistory> swapReads(RunHistory history, SplittableRandom random) {
         var writers = writers(history);
         var pairs = new ArrayList<Pair>();
         var reads = reads(history);
@@ -74,7 +74,7 @@ final class RegisterMutations {
         return any(pairs, random).map(pair -> swap(history, pair));
     }
 
-    private static History swap(History history, Pair pair) {
+    private static RunHistory swap(RunHistory history, Pair pair) {
         var first = Objects.requireNonNull(pair.first().completion());
         var second = Objects.requireNonNull(pair.second().completion());
         var changed = Events.replace(history, first, Events.with(first, second.value()));
@@ -82,7 +82,7 @@ final class RegisterMutations {
     }
 
     /// A read sees what was there before an acknowledged write.
-    static Optional<History> dropWrite(History history, SplittableRandom random) {
+    static Optional<RunHistory> dropWrite(RunHistory history, SplittableRandom random) {
         var writers = writers(history);
         var reads =
                 reads(history).stream()
@@ -99,7 +99,7 @@ final class RegisterMutations {
     }
 
     /// A write, during which a read saw an older value, is acknowledged before that read begins.
-    static Optional<History> endEarlier(History history, SplittableRandom random) {
+    static Optional<RunHistory> endEarlier(RunHistory history, SplittableRandom random) {
         var writers = writers(history);
         var pairs = new ArrayList<Pair>();
         for (var read : reads(history)) {
@@ -120,7 +120,7 @@ final class RegisterMutations {
     }
 
     /// A write that was seen is said to have failed.
-    static Optional<History> failWrite(History history, SplittableRandom random) {
+    static Optional<RunHistory> failWrite(RunHistory history, SplittableRandom random) {
         var writers = writers(history);
         var seen =
                 reads(history).stream()

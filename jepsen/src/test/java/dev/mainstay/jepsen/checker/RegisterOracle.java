@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +12,7 @@ final class RegisterOracle {
 
     private RegisterOracle() {}
 
-    static boolean isPossible(History history) {
+    static boolean isPossible(RunHistory history) {
         var ops = new ArrayList<Op>();
         for (var op : history.ops()) {
             boolean isUnseenRead = op.function().equals("read") && !op.isOk();
@@ -25,7 +25,7 @@ final class RegisterOracle {
 
     private static boolean isMismatch(Op op) {
         var completion = Objects.requireNonNull(op.completion());
-        return Objects.requireNonNull(completion.failure()).kind() == Failure.Kind.PRECONDITION;
+        return Objects.requireNonNull(completion.failure()).kind() == OpFailure.Kind.PRECONDITION;
     }
 
     private static boolean isPossible(List<Op> unplaced, long state) {

@@ -2,8 +2,8 @@ package dev.mainstay.jepsen.checker;
 
 import static dev.mainstay.jepsen.checker.Story.list;
 
-import dev.mainstay.jepsen.history.Failure.Kind;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.OpFailure.Kind;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +50,7 @@ final class RegisterSimulation {
         }
     }
 
-    History run(int keys, int callsPerKey) {
+    RunHistory run(int keys, int callsPerKey) {
         List<Long> idle = new ArrayList<>();
         for (int i = 0; i < CLIENTS; i++) {
             idle.add(nextProcess++);
@@ -141,7 +141,7 @@ final class RegisterSimulation {
     /// At most seven calls of three values on one key, with arbitrary answers.
     ///
     /// @param care 0: answers are guessed; more: mostly right
-    static History small(SplittableRandom random, int care) {
+    static RunHistory small(SplittableRandom random, int care) {
         var story = new Story();
         var functions = new HashMap<Long, String>();
         long guess = 0;

@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,8 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RevisionFloorTest {
 
-    private static final About STRICT = About.node("n1").withMode("strict");
-    private static final About LOCAL = About.node("n2").withMode("local");
+    private static final CallMetadata STRICT = CallMetadata.node("n1").withMode("strict");
+    private static final CallMetadata LOCAL = CallMetadata.node("n2").withMode("local");
 
     private final RevisionFloor checker = new RevisionFloor();
 
@@ -76,7 +76,7 @@ class RevisionFloorTest {
                                         ? new Simulation.Call(
                                                 "write",
                                                 1L,
-                                                About.NOTHING,
+                                                CallMetadata.NOTHING,
                                                 () ->
                                                         new Simulation.Answer(
                                                                 1L, simulation.put("k", 1)))

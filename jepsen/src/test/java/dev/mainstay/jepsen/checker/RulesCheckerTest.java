@@ -3,14 +3,14 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RulesCheckerTest {
 
-    private static final About LOCAL = About.node("n1").withMode("local");
+    private static final CallMetadata LOCAL = CallMetadata.node("n1").withMode("local");
     private static final Object FIRST = tree(1L, 11L, 100L);
 
     private static List<String> names(Script script) {
@@ -52,7 +52,7 @@ class RulesCheckerTest {
         return new Script()
                 .call("take", FIRST)
                 .invoke(1, "take", tree(2L, 12L, null))
-                .fail(1, Failure.Kind.REFUSED)
+                .fail(1, OpFailure.Kind.REFUSED)
                 .call("names", tree(rows), LOCAL);
     }
 }

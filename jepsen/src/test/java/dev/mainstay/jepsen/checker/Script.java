@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -35,13 +35,13 @@ final class Script {
         return nanos / 1_000_000;
     }
 
-    Script invoke(long process, String function, @Nullable Object value, About about) {
+    Script invoke(long process, String function, @Nullable Object value, CallMetadata about) {
         open.put(process, add(process, Event.Type.INVOKE, function, value, null, about));
         return this;
     }
 
     Script invoke(long process, String function, @Nullable Object value) {
-        return invoke(process, function, value, About.NOTHING);
+        return invoke(process, function, value, CallMetadata.NOTHING);
     }
 
     /// The answer to the process's open call.
@@ -52,22 +52,22 @@ final class Script {
         return this;
     }
 
-    Script fail(long process, Failure.Kind kind) {
+    Script fail(long process, OpFailure.Kind kind) {
         return without(process, Event.Type.FAIL, kind);
     }
 
     Script info(long process) {
-        return without(process, Event.Type.INFO, Failure.Kind.TIMEOUT);
+        return without(process, Event.Type.INFO, OpFailure.Kind.TIMEOUT);
     }
 
     /// A call that is over before anything else happens.
-    Script call(String function, @Nullable Object value, About about) {
+    Script call(String function, @Nullable Object value, CallMetadata about) {
         invoke(1_000, function, value, about);
         return ok(1_000, value, about.revision());
     }
 
     Script call(String function, @Nullable Object value) {
-        return call(function, value, About.NOTHING);
+        return call(function, value, CallMetadata.NOTHING);
     }
 
     /// @param evidence what is told at its end
@@ -86,13 +86,14 @@ final class Script {
         return this;
     }
 
-    History history() {
-        return new History(events);
+    RunHistory history() {
+        return new RunHistory(events);
     }
 
     /// A copy in which each event that `which` picks is changed.
-    static History changed(History history, Predicate<Event> which, UnaryOperator<Event> change) {
-        return new History(
+    static RunHistory changed(
+            RunHistory history, Predicate<Event> which, UnaryOperator<Event> change) {
+        return new RunHistory(
                 history.events().stream()
                         .map(event -> which.test(event) ? change.apply(event) : event)
                         .toList());
@@ -124,7 +125,7 @@ final class Script {
                 event.about().at(revision, event.about().term()));
     }
 
-    static Event withType(Event event, Event.Type type, Failure.Kind kind) {
+    static Event withType(Event event, Event.Type type, OpFailure.Kind kind) {
         return new Event(
                 event.index(),
                 event.nanos(),
@@ -133,15 +134,15 @@ final class Script {
                 event.workload(),
                 event.function(),
                 event.value(),
-                new Failure(kind, ""),
+                new OpFailure(kind, ""),
                 event.about());
     }
 
-    private static final About FAULT = About.NOTHING.at(0, 1);
+    private static final CallMetadata FAULT = CallMetadata.NOTHING.at(0, 1);
 
-    private Script without(long process, Event.Type type, Failure.Kind kind) {
+    private Script without(long process, Event.Type type, OpFailure.Kind kind) {
         var invoke = end(process);
-        var failure = new Failure(kind, "");
+        var failure = new OpFailure(kind, "");
         add(process, type, invoke.function(), invoke.value(), failure, invoke.about());
         return this;
     }
@@ -159,8 +160,8 @@ final class Script {
             Event.Type type,
             String function,
             @Nullable Object value,
-            @Nullable Failure failure,
-            About about) {
+            @Nullable OpFailure failure,
+            CallMetadata about) {
         var event =
                 new Event(
                         events.size(),

@@ -3,10 +3,10 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SetCheckerTest {
 
-    private static final About STRICT = About.node("n1").withMode("strict");
+    private static final CallMetadata STRICT = CallMetadata.node("n1").withMode("strict");
 
     private final SetChecker checker = new SetChecker();
 
@@ -27,7 +27,7 @@ class SetCheckerTest {
         return tree(0L, tree(elements));
     }
 
-    private List<String> names(History history) {
+    private List<String> names(RunHistory history) {
         return checker.check(history).anomalies().stream().map(Anomaly::name).toList();
     }
 
@@ -59,7 +59,7 @@ class SetCheckerTest {
     @Test
     void whatNobodyAdded_orCertainlyFailed_orComesLater_isAPhantom() {
         var nobody = new Script().call("read", set(1L));
-        var failed = new Script().invoke(1, "add", tree(0L, 1L)).fail(1, Failure.Kind.NOT_SENT);
+        var failed = new Script().invoke(1, "add", tree(0L, 1L)).fail(1, OpFailure.Kind.NOT_SENT);
         failed.call("read", set(1L));
         var later = new Script().call("read", set(1L)).call("add", tree(0L, 1L));
 
@@ -87,7 +87,7 @@ class SetCheckerTest {
         var read = last(history, "read");
 
         assertThat(names(history)).isEmpty();
-        var element = Tree.number(add.value(), 1);
+        var element = EventValues.number(add.value(), 1);
         assertThat(names(without(history, element, read.index()))).isNotEmpty();
         assertThat(
                         names(
@@ -98,11 +98,11 @@ class SetCheckerTest {
                                                 Script.withType(
                                                         e,
                                                         Event.Type.FAIL,
-                                                        Failure.Kind.NOT_SENT))))
+                                                        OpFailure.Kind.NOT_SENT))))
                 .contains("phantom");
     }
 
-    private static History valid(long seed) {
+    private static RunHistory valid(long seed) {
         var simulation = new Simulation(seed);
         List<Object> elements = new ArrayList<>();
         return simulation.run(
@@ -113,7 +113,7 @@ class SetCheckerTest {
                             ? new Simulation.Call(
                                     "add",
                                     tree(0L, id),
-                                    About.NOTHING,
+                                    CallMetadata.NOTHING,
                                     () -> {
                                         elements.add(id);
                                         return new Simulation.Answer(tree(0L, id), 0);
@@ -128,29 +128,29 @@ class SetCheckerTest {
                 });
     }
 
-    static Event first(History history, String function) {
+    static Event first(RunHistory history, String function) {
         return ofOk(history, function).getFirst();
     }
 
-    static Event last(History history, String function) {
+    static Event last(RunHistory history, String function) {
         return ofOk(history, function).getLast();
     }
 
-    private static List<Event> ofOk(History history, String function) {
+    private static List<Event> ofOk(RunHistory history, String function) {
         return history.events().stream()
                 .filter(e -> e.type() == Event.Type.OK && e.function().equals(function))
                 .toList();
     }
 
-    private static History without(History history, long element, long read) {
+    private static RunHistory without(RunHistory history, long element, long read) {
         return Script.changed(
                 history,
                 e -> e.index() == read,
                 e -> {
                     List<Object> kept = new ArrayList<>();
-                    for (var item : Tree.list(e.value(), 1)) {
-                        if (Tree.number(item) != element) {
-                            kept.add(Tree.number(item));
+                    for (var item : EventValues.list(e.value(), 1)) {
+                        if (EventValues.number(item) != element) {
+                            kept.add(EventValues.number(item));
                         }
                     }
                     return Script.withValue(e, tree(0L, kept));

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -28,7 +28,8 @@ final class Simulation {
     /// The store decided against the call: it has no effect.
     static final Answer DECLINED = new Answer("declined", -1);
 
-    record Call(String function, @Nullable Object asked, About about, Supplier<Answer> effect) {}
+    record Call(
+            String function, @Nullable Object asked, CallMetadata about, Supplier<Answer> effect) {}
 
     final SplittableRandom random;
     final TreeMap<String, Entry> store = new TreeMap<>();
@@ -60,7 +61,7 @@ final class Simulation {
                 answer = current.effect().get();
             } else {
                 if (answer.equals(DECLINED)) {
-                    script.fail(process, Failure.Kind.REFUSED);
+                    script.fail(process, OpFailure.Kind.REFUSED);
                 } else {
                     script.ok(process, answer.value(), answer.revision());
                 }
@@ -82,7 +83,7 @@ final class Simulation {
                 script.info(process);
                 process = processes++;
             } else {
-                script.fail(process, Failure.Kind.TIMEOUT);
+                script.fail(process, OpFailure.Kind.TIMEOUT);
             }
             call = null;
             answer = null;
@@ -96,7 +97,7 @@ final class Simulation {
     }
 
     /// @param steps about three for each call
-    History run(int steps, Supplier<Call> calls) {
+    RunHistory run(int steps, Supplier<Call> calls) {
         List<Client> clients = new ArrayList<>();
         for (var i = 0; i < CLIENTS; i++) {
             clients.add(new Client());

@@ -1,9 +1,9 @@
 package dev.mainstay.jepsen.checker;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -47,15 +47,15 @@ final class Story {
         return this;
     }
 
-    Story fail(long process, Failure.Kind kind) {
+    Story fail(long process, OpFailure.Kind kind) {
         var call = called(process);
-        add(process, Event.Type.FAIL, call.function(), call.value(), new Failure(kind, ""));
+        add(process, Event.Type.FAIL, call.function(), call.value(), new OpFailure(kind, ""));
         return this;
     }
 
     Story info(long process) {
         var call = called(process);
-        var failure = new Failure(Failure.Kind.TIMEOUT, "");
+        var failure = new OpFailure(OpFailure.Kind.TIMEOUT, "");
         add(process, Event.Type.INFO, call.function(), call.value(), failure);
         return this;
     }
@@ -101,8 +101,8 @@ final class Story {
         return unread;
     }
 
-    History history() {
-        return new History(events);
+    RunHistory history() {
+        return new RunHistory(events);
     }
 
     private Event called(long process) {
@@ -114,9 +114,9 @@ final class Story {
             Event.Type type,
             String function,
             @Nullable Object value,
-            @Nullable Failure failure) {
+            @Nullable OpFailure failure) {
         long index = events.size();
-        var about = About.NOTHING.withMode(mode);
+        var about = CallMetadata.NOTHING.withMode(mode);
         events.add(new Event(index, index, process, type, "test", function, value, failure, about));
     }
 }

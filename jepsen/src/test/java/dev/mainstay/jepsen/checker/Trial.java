@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// A checker, tried with the valid histories of many seeds, and with each once it is falsified.
 ///
 /// @param simulation makes a valid history of a seed
-record Trial(Checker checker, LongFunction<History> simulation) {
+record Trial(Checker checker, LongFunction<RunHistory> simulation) {
 
     private static final int SEEDS = 200;
     private static final int FALSIFIED_PER_SEED = 5;
@@ -28,7 +28,7 @@ record Trial(Checker checker, LongFunction<History> simulation) {
 
     /// @param changes all that break the promise in a history, each by a few events that take the
     ///   places of those with their indexes
-    void assertConvicts(String anomaly, Function<History, Stream<List<Event>>> changes) {
+    void assertConvicts(String anomaly, Function<RunHistory, Stream<List<Event>>> changes) {
         var convicted = 0;
         for (var seed = 1L; seed <= SEEDS; seed++) {
             var history = simulation.apply(seed);
@@ -47,7 +47,7 @@ record Trial(Checker checker, LongFunction<History> simulation) {
         assertThat(convicted).isGreaterThan(SEEDS * FALSIFIED_PER_SEED * 9 / 10);
     }
 
-    private static History falsified(History history, List<Event> change) {
+    private static RunHistory falsified(RunHistory history, List<Event> change) {
         var falsified = history;
         for (var event : change) {
             falsified = Events.replace(falsified, event, event);

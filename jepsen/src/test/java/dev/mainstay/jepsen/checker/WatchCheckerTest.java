@@ -3,9 +3,9 @@ package dev.mainstay.jepsen.checker;
 import static dev.mainstay.jepsen.checker.Script.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
+import dev.mainstay.jepsen.history.CallMetadata;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WatchCheckerTest {
 
-    private static final About WATCH = About.node("n1").withMode("watch");
+    private static final CallMetadata WATCH = CallMetadata.node("n1").withMode("watch");
 
     private final WatchChecker checker = new WatchChecker();
 
@@ -23,7 +23,7 @@ class WatchCheckerTest {
         return names(script.history());
     }
 
-    private List<String> names(History history) {
+    private List<String> names(RunHistory history) {
         return checker.check(history).anomalies().stream().map(Anomaly::name).toList();
     }
 
@@ -136,7 +136,7 @@ class WatchCheckerTest {
     @Test
     void whatNobodyWrote_isAPhantom() {
         var failed = new Script().invoke(1, "write", tree(put("a", 1)));
-        failed.fail(1, Failure.Kind.NOT_SENT);
+        failed.fail(1, OpFailure.Kind.NOT_SENT);
 
         assertThat(names(saw(opened(new Script(), 5, 5), A1))).containsExactly("phantom-event");
         assertThat(names(saw(opened(failed, 5, 5), A1))).containsExactly("phantom-event");
@@ -188,7 +188,7 @@ class WatchCheckerTest {
 
     @Test
     void theContent_followsFromTheChanges() {
-        var strict = About.node("n1").withMode("strict").at(7, 0);
+        var strict = CallMetadata.node("n1").withMode("strict").at(7, 0);
         var a = tree("a", 3L, 5L, 7L, 2L);
         var b = tree("b", 2L, 6L, 6L, 1L);
 

@@ -49,7 +49,7 @@ class BackupTest {
             // A restore refuses a state of which this is not the digest.
             assertThat(digestIn(busy)).isEqualTo(writer.digests.get(indexIn(busy)));
             cluster.backUp(0, quiet);
-            var digest = Digests.atOneIndex(cluster, SOON).getFirst();
+            var digest = MemberDigests.atOneIndex(cluster, SOON).getFirst();
             assertThat(digestIn(quiet)).isEqualTo(digest.getState());
         }
         try (var restored = MainstayCluster.restore(busy, 3);
@@ -59,7 +59,7 @@ class BackupTest {
             // Each row is written before its key, by one client: no other difference is a moment's.
             assertThat(keys.prefix("k")).hasSizeBetween(rows - 1, rows);
             keys.put("new", "1");
-            assertThat(Digests.areEqual(Digests.atOneIndex(restored, SOON))).isTrue();
+            assertThat(MemberDigests.areEqual(MemberDigests.atOneIndex(restored, SOON))).isTrue();
         }
     }
 
@@ -131,7 +131,7 @@ class BackupTest {
         }
 
         private void noteDigest() {
-            var now = Digests.atOneIndex(cluster, SOON).getFirst();
+            var now = MemberDigests.atOneIndex(cluster, SOON).getFirst();
             digests.put(now.getIndex(), now.getState());
         }
 

@@ -19,22 +19,22 @@ class ClusterTest {
 
     @Test
     void aProgram_isCutOffWhenItsTimeIsOver() throws IOException {
-        var ran = Command.run(List.of("sleep", "30"), Duration.ofMillis(100));
+        var ran = ExternalCommand.run(List.of("sleep", "30"), Duration.ofMillis(100));
 
-        assertThat(ran.exit()).isEqualTo(Command.Ran.CUT_OFF);
+        assertThat(ran.exit()).isEqualTo(ExternalCommand.Ran.CUT_OFF);
     }
 
     @Test
     void aProgram_getsItsInput_andAnswers() throws IOException {
-        var ran = Command.run(List.of("cat"), Map.of(), "a\nb\n", Duration.ofSeconds(10));
+        var ran = ExternalCommand.run(List.of("cat"), Map.of(), "a\nb\n", Duration.ofSeconds(10));
 
-        assertThat(ran).isEqualTo(new Command.Ran(0, "a\nb\n", ""));
+        assertThat(ran).isEqualTo(new ExternalCommand.Ran(0, "a\nb\n", ""));
     }
 
     @Test
     void aProgramThatNeverEnds_isEndedAfterSomeLines() throws IOException {
         var ran =
-                Command.runUntil(
+                ExternalCommand.runUntil(
                         List.of("sh", "-c", "echo a; echo b; exec sleep 60"),
                         Map.of(),
                         2,

@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -123,7 +123,9 @@ final class CatalogChecks {
                         "-U",
                         "postgres",
                         database));
-        var ran = Command.run(line, Map.of("PGTZ", "UTC", "LC_ALL", "C.UTF-8"), input, PATIENCE);
+        var ran =
+                ExternalCommand.run(
+                        line, Map.of("PGTZ", "UTC", "LC_ALL", "C.UTF-8"), input, PATIENCE);
         if (!ran.succeeded() || !ran.err().isEmpty()) {
             found.add(line + ": " + ran.err());
         }

@@ -1,8 +1,8 @@
 package dev.mainstay.jepsen.compat;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.KvCluster;
-import dev.mainstay.jepsen.cluster.Standing;
+import dev.mainstay.jepsen.cluster.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,8 @@ final class Etcdctl {
         return exit + normal.of(out, step.sorted()).replace(file.toString(), "<file>") + err;
     }
 
-    private Command.Ran etcdctl(List<String> words, String input, int lines) throws IOException {
+    private ExternalCommand.Ran etcdctl(List<String> words, String input, int lines)
+            throws IOException {
         var line = new ArrayList<>(List.of("etcdctl"));
         line.addAll(words);
         if (words.stream().noneMatch(word -> word.startsWith("--endpoints="))) {
@@ -76,8 +77,8 @@ final class Etcdctl {
         }
         var environment = Map.of("ETCDCTL_API", "3");
         return lines == 0
-                ? Command.run(line, environment, input, STEP)
-                : Command.runUntil(line, environment, lines, STEP);
+                ? ExternalCommand.run(line, environment, input, STEP)
+                : ExternalCommand.runUntil(line, environment, lines, STEP);
     }
 
     private String filledIn(String text) {
@@ -105,8 +106,8 @@ final class Etcdctl {
         };
     }
 
-    private Standing standingOfFollower() {
-        return Standing.of(cluster.endpoint(cluster.follower())).orElseThrow();
+    private NodeStatus standingOfFollower() {
+        return NodeStatus.of(cluster.endpoint(cluster.follower())).orElseThrow();
     }
 
     private static String leaseId(String answer) throws IOException {

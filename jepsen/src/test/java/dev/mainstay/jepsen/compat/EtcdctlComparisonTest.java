@@ -2,8 +2,8 @@ package dev.mainstay.jepsen.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.cluster.Command;
 import dev.mainstay.jepsen.cluster.EtcdCluster;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.KvCluster;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class EtcdctlComparisonTest {
         try (var mainstay = MainstayCluster.start(NODES)) {
             var endpoints = "--endpoints=" + String.join(",", mainstay.endpoints());
             var ran =
-                    Command.run(
+                    ExternalCommand.run(
                             List.of("etcdctl", "check", "perf", "--load=s", endpoints),
                             Map.of("ETCDCTL_API", "3"),
                             "",

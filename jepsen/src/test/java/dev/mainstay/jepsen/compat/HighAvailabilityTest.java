@@ -4,10 +4,10 @@ import static dev.mainstay.jepsen.compat.Queries.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
+import dev.mainstay.jepsen.cluster.NodeStatus;
 import dev.mainstay.jepsen.cluster.PostgresServers;
-import dev.mainstay.jepsen.cluster.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -200,7 +200,7 @@ class HighAvailabilityTest {
                         List.of("check_postgres", "--no-check_postgresrc", "--action=" + action));
         line.addAll(List.of("--host=127.0.0.1", "--dbuser=postgres", "--dbname=postgres"));
         line.addAll(List.of(options));
-        var ran = Command.run(line, Map.of("LC_ALL", "C"), "", PATIENCE);
+        var ran = ExternalCommand.run(line, Map.of("LC_ALL", "C"), "", PATIENCE);
         return ran.exit() + " " + ran.out() + ran.err();
     }
 
@@ -733,7 +733,9 @@ class HighAvailabilityTest {
     }
 
     private static long term() {
-        return Standing.of(cluster.endpoint(cluster.awaitLeader())).map(Standing::term).orElse(0L);
+        return NodeStatus.of(cluster.endpoint(cluster.awaitLeader()))
+                .map(NodeStatus::term)
+                .orElse(0L);
     }
 
     /// What holds until it is closed.

@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.compat;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.Ports;
 import java.io.IOException;
@@ -86,7 +86,7 @@ final class Seekers implements AutoCloseable {
         var url =
                 "postgresql://postgres@%s/postgres?target_session_attrs=%s"
                         .formatted(hosts(nodes), wanted);
-        var ran = Command.run(List.of("psql", "-XAtd", url, "-c", PORT), PATIENCE);
+        var ran = ExternalCommand.run(List.of("psql", "-XAtd", url, "-c", PORT), PATIENCE);
         return ran.succeeded() ? node(Integer.parseInt(ran.out().strip())) : NONE;
     }
 

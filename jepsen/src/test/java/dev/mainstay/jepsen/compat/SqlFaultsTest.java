@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
-import dev.mainstay.jepsen.disk.Emulation;
+import dev.mainstay.jepsen.disk.EmulatedDevices;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ class SqlFaultsTest {
     static void start() throws Exception {
         // A busy machine must not look like a cluster without a leader.
         var plan = LocalArena.builder().setting("ha.election_timeout", "3s");
-        Emulation.under(plan, Emulation.Names.ORDERED);
+        EmulatedDevices.under(plan, EmulatedDevices.Names.ORDERED);
         arena = plan.start();
     }
 

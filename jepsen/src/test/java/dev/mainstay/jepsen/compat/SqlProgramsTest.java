@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.cluster.PostgresServers;
 import java.io.IOException;
@@ -191,14 +191,14 @@ class SqlProgramsTest {
         return DUMPED_BY.matcher(ran.out()).replaceAll("");
     }
 
-    private static Command.Ran node(String program, int port) throws IOException {
-        return Command.run(
+    private static ExternalCommand.Ran node(String program, int port) throws IOException {
+        return ExternalCommand.run(
                 List.of("node", NODE.resolve(program + ".js").toString(), Integer.toString(port)),
                 PATIENCE);
     }
 
-    private static Command.Ran shell(String line, String input) throws IOException {
+    private static ExternalCommand.Ran shell(String line, String input) throws IOException {
         var environment = Map.of("PGTZ", "UTC", "TERM", "dumb", "LC_ALL", "C.UTF-8");
-        return Command.run(List.of("sh", "-c", line), environment, input, PATIENCE);
+        return ExternalCommand.run(List.of("sh", "-c", line), environment, input, PATIENCE);
     }
 }

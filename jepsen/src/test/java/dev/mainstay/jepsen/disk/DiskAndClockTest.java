@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.disk.Emulation.Names;
+import dev.mainstay.jepsen.disk.EmulatedDevices.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,13 +21,13 @@ class DiskAndClockTest {
     private static final Duration NEAR = Duration.ofSeconds(2);
 
     private @TempDir Path folder;
-    private Emulation emulation;
+    private EmulatedDevices emulation;
     private ScribeProcess scribe;
 
     @BeforeEach
     void start() throws IOException {
         var directory = Files.createDirectory(folder.resolve("data"));
-        emulation = Emulation.in(folder.resolve("disks"), 1, _ -> directory, Names.LOOSE);
+        emulation = EmulatedDevices.in(folder.resolve("disks"), 1, _ -> directory, Names.LOOSE);
         scribe = ScribeProcess.start(emulation, directory);
     }
 

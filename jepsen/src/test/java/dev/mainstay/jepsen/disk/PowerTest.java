@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.jepsen.disk.Emulation.Names;
+import dev.mainstay.jepsen.disk.EmulatedDevices.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,18 +21,18 @@ class PowerTest {
 
     private @TempDir Path folder;
     private Path directory;
-    private Emulation emulation;
+    private EmulatedDevices emulation;
     private ScribeProcess scribe;
 
     @BeforeEach
     void start() throws IOException {
         directory = Files.createDirectory(folder.resolve("data"));
-        emulation = Emulation.in(folder.resolve("disks"), 1, _ -> directory, Names.LOOSE);
+        emulation = EmulatedDevices.in(folder.resolve("disks"), 1, _ -> directory, Names.LOOSE);
         scribe = ScribeProcess.start(emulation, directory);
     }
 
     private void start(Names names) throws IOException {
-        emulation = Emulation.in(folder.resolve("disks"), 1, _ -> directory, names);
+        emulation = EmulatedDevices.in(folder.resolve("disks"), 1, _ -> directory, names);
         startScribe();
     }
 

@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.disk.Emulation.Names;
+import dev.mainstay.jepsen.disk.EmulatedDevices.Names;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +32,7 @@ class RandomPowerTest {
     void whatIsLeft_isWhatTheModelSays(long seed) throws IOException {
         var random = new SplittableRandom(seed);
         var directory = Files.createDirectory(folder.resolve("data"));
-        var emulation = Emulation.in(folder.resolve("disks"), 1, _ -> directory, Names.LOOSE);
+        var emulation = EmulatedDevices.in(folder.resolve("disks"), 1, _ -> directory, Names.LOOSE);
         var model = new Model();
         for (var loss = 0; loss < LOSSES; loss++) {
             try (var scribe = ScribeProcess.start(emulation, directory)) {

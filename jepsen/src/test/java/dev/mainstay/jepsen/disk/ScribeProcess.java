@@ -23,7 +23,7 @@ final class ScribeProcess implements AutoCloseable {
         this.answers = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    static ScribeProcess start(Emulation emulation, Path directory) throws IOException {
+    static ScribeProcess start(EmulatedDevices emulation, Path directory) throws IOException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var builder =
                 new ProcessBuilder(

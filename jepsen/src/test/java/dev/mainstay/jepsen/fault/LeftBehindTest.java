@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.client.proto.DigestResponse;
 import dev.mainstay.jepsen.cluster.Await;
-import dev.mainstay.jepsen.cluster.Digests;
 import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
-import dev.mainstay.jepsen.cluster.Standing;
+import dev.mainstay.jepsen.cluster.MemberDigests;
+import dev.mainstay.jepsen.cluster.NodeStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -70,7 +70,8 @@ class LeftBehindTest {
                     () -> "%d of %d".formatted(appliedBy(away), appliedBy(leader)));
             load.stop();
             assertThat(load.acknowledged()).isPositive();
-            assertThat(Digests.atOneIndex(cluster, RECOVERY)).satisfies(LeftBehindTest::areEqual);
+            assertThat(MemberDigests.atOneIndex(cluster, RECOVERY))
+                    .satisfies(LeftBehindTest::areEqual);
             load.assertAllStored(cluster.endpoint(away));
         }
     }
@@ -87,7 +88,7 @@ class LeftBehindTest {
             var ran = cluster.tryRestart(lost);
 
             assertThat(ran.succeeded()).as(ran.out() + ran.err()).isFalse();
-            assertThat(Standing.of(cluster.endpoint(lost))).isEmpty();
+            assertThat(NodeStatus.of(cluster.endpoint(lost))).isEmpty();
             assertThat(cluster.status())
                     .hasSize(1 + cluster.size())
                     .anyMatch(member -> member.matches("n\\d +leader .*"))
@@ -95,17 +96,18 @@ class LeftBehindTest {
             cluster.replace(lost);
             cluster.awaitAllReady(RECOVERY);
             load.stop();
-            assertThat(Digests.atOneIndex(cluster, RECOVERY)).satisfies(LeftBehindTest::areEqual);
+            assertThat(MemberDigests.atOneIndex(cluster, RECOVERY))
+                    .satisfies(LeftBehindTest::areEqual);
             load.assertAllStored(cluster.endpoint(lost));
         }
     }
 
     private static void areEqual(List<? extends DigestResponse> digests) {
-        assertThat(Digests.areEqual(List.copyOf(digests))).as(digests.toString()).isTrue();
+        assertThat(MemberDigests.areEqual(List.copyOf(digests))).as(digests.toString()).isTrue();
     }
 
     private long appliedBy(int node) {
-        return Standing.of(cluster.endpoint(node)).map(Standing::appliedIndex).orElse(-1L);
+        return NodeStatus.of(cluster.endpoint(node)).map(NodeStatus::appliedIndex).orElse(-1L);
     }
 
     /// The lowest index in the names of the log's files.

@@ -36,11 +36,11 @@ class HistoryFileTest {
                         "read",
                         List.of(4L, 5L),
                         null,
-                        new About("n2", "bounded:500", 991, 4, 2));
-        var failure = new Failure(Failure.Kind.NOT_SENT, "no way");
+                        new CallMetadata("n2", "bounded:500", 991, 4, 2));
+        var failure = new OpFailure(OpFailure.Kind.NOT_SENT, "no way");
         var write = call(18, Event.Type.FAIL, Arrays.asList("k", null), failure);
 
-        HistoryFile.write(file(), new History(List.of(read, write)));
+        HistoryFile.write(file(), new RunHistory(List.of(read, write)));
 
         assertThat(Files.readAllLines(file()))
                 .containsExactly(
@@ -106,9 +106,12 @@ class HistoryFileTest {
     void openCalls_getAnInfoAtTheEnd() throws IOException {
         var recorder = new Recorder(event -> {});
         var open =
-                recorder.invoke(recorder.newProcess(), "register", "write", 1L, About.node("n1"));
-        var done = recorder.invoke(recorder.newProcess(), "register", "write", 2L, About.NOTHING);
-        recorder.ok(done, 2L, About.NOTHING);
+                recorder.invoke(
+                        recorder.newProcess(), "register", "write", 1L, CallMetadata.node("n1"));
+        var done =
+                recorder.invoke(
+                        recorder.newProcess(), "register", "write", 2L, CallMetadata.NOTHING);
+        recorder.ok(done, 2L, CallMetadata.NOTHING);
 
         HistoryFile.write(file(), recorder.history());
 
@@ -156,7 +159,7 @@ class HistoryFileTest {
     @Test
     void aTornLastLine_isLeftOut_butNotOneInTheMiddle() throws IOException {
         var whole = call(0, Event.Type.INVOKE, 1L, null);
-        HistoryFile.write(file(), new History(List.of(whole, call(1, Event.Type.OK, 1L, null))));
+        HistoryFile.write(file(), new RunHistory(List.of(whole, call(1, Event.Type.OK, 1L, null))));
         Files.writeString(file(), "{\"index\":2,\"ti", StandardOpenOption.APPEND);
 
         assertThat(HistoryFile.read(file()).events()).hasSize(2);
@@ -198,7 +201,8 @@ class HistoryFileTest {
     }
 
     private static Event call(
-            long index, Event.Type type, @Nullable Object value, @Nullable Failure failure) {
-        return new Event(index, index, 0, type, "register", "write", value, failure, About.NOTHING);
+            long index, Event.Type type, @Nullable Object value, @Nullable OpFailure failure) {
+        return new Event(
+                index, index, 0, type, "register", "write", value, failure, CallMetadata.NOTHING);
     }
 }

@@ -52,8 +52,8 @@ final class RandomHistory {
             return;
         }
         var call = openCalls.remove(random.nextInt(openCalls.size()));
-        var kinds = Failure.Kind.values();
-        var failure = new Failure(kinds[random.nextInt(kinds.length)], text());
+        var kinds = OpFailure.Kind.values();
+        var failure = new OpFailure(kinds[random.nextInt(kinds.length)], text());
         switch (random.nextInt(4)) {
             case 0 -> recorder.fail(call, failure);
             case 1 -> recorder.info(call, failure);
@@ -61,8 +61,8 @@ final class RandomHistory {
         }
     }
 
-    private About about() {
-        return new About(
+    private CallMetadata about() {
+        return new CallMetadata(
                 random.nextBoolean() ? "n" + random.nextInt(3) : "",
                 random.nextBoolean() ? "bounded:500" : "",
                 random.nextInt(3) * random.nextLong(1L << 60),

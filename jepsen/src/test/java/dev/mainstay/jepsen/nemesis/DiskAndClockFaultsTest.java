@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
-import dev.mainstay.jepsen.disk.Emulation;
+import dev.mainstay.jepsen.disk.EmulatedDevices;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,7 +36,7 @@ class DiskAndClockFaultsTest {
     static void start() throws Exception {
         // Not as restless as usual: a busy machine must not look like a cluster without a leader.
         var plan = LocalArena.builder().setting("ha.election_timeout", "2s");
-        Emulation.under(plan, Emulation.Names.ORDERED);
+        EmulatedDevices.under(plan, EmulatedDevices.Names.ORDERED);
         arena = plan.start();
     }
 
@@ -52,7 +52,7 @@ class DiskAndClockFaultsTest {
         try (var load = new Load(arena)) {
             for (var round = 0; round < ROUNDS; round++) {
                 load.awaitWrites(100);
-                healed(PowerLosses.lose(arena, Scene.all(arena)));
+                healed(PowerLosses.lose(arena, ArenaQueries.all(arena)));
                 assertThat(arena.awaitServing(RECOVERY)).as(Load.journals(arena)).isEmpty();
             }
             load.awaitWrites(100);
@@ -117,14 +117,14 @@ class DiskAndClockFaultsTest {
         try (var load = new Load(arena)) {
             load.awaitWrites(100);
             var node = leader();
-            var term = Scene.term(arena);
+            var term = ArenaQueries.term(arena);
             var failures = load.failures();
             var fault = ClockFaults.jump(arena, node, Duration.ofSeconds(seconds));
             load.awaitWrites(500);
             healed(fault);
             load.awaitWrites(500);
 
-            assertThat(Scene.term(arena)).isEqualTo(term);
+            assertThat(ArenaQueries.term(arena)).isEqualTo(term);
             assertThat(load.failures()).isEqualTo(failures);
             load.assertAllThere();
         }

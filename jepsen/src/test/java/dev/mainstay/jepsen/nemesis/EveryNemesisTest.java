@@ -71,7 +71,8 @@ class EveryNemesisTest {
                 Nemeses.standard().named(List.of("kill", "pause", "partition", "link", "transfer"));
 
         var result =
-                new Schedule(arena, recorder, nemeses, Pace.BRISK, 1).run(Duration.ofSeconds(20));
+                new FaultSchedule(arena, recorder, nemeses, FaultPace.BRISK, 1)
+                        .run(Duration.ofSeconds(20));
 
         assertThat(result.problems()).isEmpty();
         assertThat(result.faults()).hasSizeGreaterThan(3);
@@ -87,7 +88,7 @@ class EveryNemesisTest {
 
         assertThat(evidence.isProven()).as(fault.description() + ": " + evidence.trace()).isTrue();
         assertThat(arena.awaitServing(RECOVERY)).isEmpty();
-        assertThat(Scene.running(arena)).hasSize(arena.size());
+        assertThat(ArenaQueries.running(arena)).hasSize(arena.size());
         System.out.printf(
                 "%s: %s; %s%n", Nemeses.name(nemesis), fault.description(), evidence.trace());
     }

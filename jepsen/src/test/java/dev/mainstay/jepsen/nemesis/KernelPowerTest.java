@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.arena.LocalArena;
-import dev.mainstay.jepsen.disk.Emulation;
+import dev.mainstay.jepsen.disk.EmulatedDevices;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,20 +19,20 @@ class KernelPowerTest {
 
     @Test
     void whatWasAcknowledged_survivesALossOfPowerOfAllNodes_onTheKernelsDisks() throws Exception {
-        var obstacle = Emulation.obstacleToKernelDisks();
+        var obstacle = EmulatedDevices.obstacleToKernelDisks();
         if (obstacle.isPresent()) {
             assertThat(obstacle.get()).hasLineCount(1);
             return;
         }
         var plan = LocalArena.builder().setting("ha.election_timeout", "2s");
-        Emulation.onKernelDisks(plan);
+        EmulatedDevices.onKernelDisks(plan);
         Path disk;
         try (var arena = plan.start()) {
             disk = arena.directory(0);
             try (var load = new Load(arena)) {
                 for (var round = 0; round < 3; round++) {
                     load.awaitWrites(100);
-                    var evidence = PowerLosses.lose(arena, Scene.all(arena)).heal();
+                    var evidence = PowerLosses.lose(arena, ArenaQueries.all(arena)).heal();
                     assertThat(evidence.isProven()).as(evidence.trace()).isTrue();
                     assertThat(arena.awaitServing(RECOVERY)).as(Load.journals(arena)).isEmpty();
                 }

@@ -40,7 +40,8 @@ final class Load implements AutoCloseable {
 
     Load(Arena arena) {
         this.arena = arena;
-        var endpoints = Scene.all(arena).stream().map(arena::endpoint).toArray(String[]::new);
+        var endpoints =
+                ArenaQueries.all(arena).stream().map(arena::endpoint).toArray(String[]::new);
         database = Mainstay.builder(endpoints).discovers(false).timeout(CALL).connect();
         writers =
                 IntStream.range(0, WRITERS)
@@ -99,7 +100,7 @@ final class Load implements AutoCloseable {
 
     /// The last words of all nodes.
     static String journals(Arena arena) {
-        return Scene.all(arena).stream()
+        return ArenaQueries.all(arena).stream()
                 .map(node -> "n%d:%n%s%n".formatted(node, lastLines(arena, node)))
                 .collect(Collectors.joining());
     }

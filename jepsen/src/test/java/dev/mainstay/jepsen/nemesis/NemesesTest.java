@@ -59,7 +59,7 @@ class NemesesTest {
         begin("partition/ring", arena, seed);
 
         assertThat(arena.cut).hasSize(10);
-        for (var node : Scene.all(arena)) {
+        for (var node : ArenaQueries.all(arena)) {
             assertThat(arena.cut.stream().filter(wire -> wire.from() == node)).hasSize(2);
             assertThat(arena.cut.stream().filter(wire -> wire.to() == node)).hasSize(2);
         }
@@ -74,7 +74,7 @@ class NemesesTest {
         begin("partition/bridge", arena, seed);
 
         assertThat(arena.cut).hasSize(8);
-        assertThat(Scene.all(arena))
+        assertThat(ArenaQueries.all(arena))
                 .filteredOn(node -> arena.cut.stream().noneMatch(wire -> wire.from() == node))
                 .hasSize(1)
                 .doesNotContain(arena.leader().orElseThrow());
@@ -100,8 +100,8 @@ class NemesesTest {
             paused.pause();
             Await.until("it is paused", Duration.ofSeconds(10), paused::isPaused);
 
-            assertThat(Scene.awake(arena)).containsExactly(0, 2);
-            assertThat(Scene.running(arena)).containsExactly(0, 1, 2);
+            assertThat(ArenaQueries.awake(arena)).containsExactly(0, 2);
+            assertThat(ArenaQueries.running(arena)).containsExactly(0, 1, 2);
         } finally {
             paused.kill();
         }
@@ -112,11 +112,11 @@ class NemesesTest {
         var arena = new StillArena(3);
 
         begin("partition/one-way-in", arena, 1);
-        assertThat(arena.cut).containsExactlyInAnyOrder(new Wire(1, 0), new Wire(2, 0));
+        assertThat(arena.cut).containsExactlyInAnyOrder(new LinkEnds(1, 0), new LinkEnds(2, 0));
 
         arena.cut.clear();
         begin("partition/one-way-out", arena, 1);
-        assertThat(arena.cut).containsExactlyInAnyOrder(new Wire(0, 1), new Wire(0, 2));
+        assertThat(arena.cut).containsExactlyInAnyOrder(new LinkEnds(0, 1), new LinkEnds(0, 2));
     }
 
     private static void begin(String name, Arena arena, long seed) throws Exception {

@@ -16,7 +16,7 @@ final class StillArena implements Arena {
 
     final List<String> deeds = new ArrayList<>();
     final Set<Integer> down = new HashSet<>();
-    final Set<Wire> cut = new HashSet<>();
+    final Set<LinkEnds> cut = new HashSet<>();
     final Map<Integer, NodeProcess> processes = new HashMap<>();
     int mostLost;
     private final int size;
@@ -101,17 +101,17 @@ final class StillArena implements Arena {
                 new Links() {
                     @Override
                     public void cut(int from, int to) {
-                        cut.add(new Wire(from, to));
+                        cut.add(new LinkEnds(from, to));
                     }
 
                     @Override
                     public void delay(int from, int to, Duration delay, Duration jitter) {
-                        cut.add(new Wire(from, to));
+                        cut.add(new LinkEnds(from, to));
                     }
 
                     @Override
                     public void lose(int from, int to, int percent) {
-                        cut.add(new Wire(from, to));
+                        cut.add(new LinkEnds(from, to));
                         mostLost = Math.max(mostLost, percent);
                     }
 
@@ -127,7 +127,7 @@ final class StillArena implements Arena {
 
                     @Override
                     public long hindered(int from, int to) {
-                        return cut.contains(new Wire(from, to)) ? 1 : 0;
+                        return cut.contains(new LinkEnds(from, to)) ? 1 : 0;
                     }
                 });
     }

@@ -1,11 +1,11 @@
 package dev.mainstay.jepsen.report;
 
 import dev.mainstay.jepsen.checker.Anomaly;
-import dev.mainstay.jepsen.checker.Verdict;
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.checker.CheckerVerdict;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.report.Sighting.State;
+import dev.mainstay.jepsen.history.OpFailure;
+import dev.mainstay.jepsen.report.NodeSample.State;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -24,8 +24,8 @@ final class SyntheticRun {
 
     final List<Event> events = new ArrayList<>();
     final List<FaultBand> faults = new ArrayList<>();
-    final List<Sighting> sightings = new ArrayList<>();
-    final List<Judgement> judgements = new ArrayList<>();
+    final List<NodeSample> sightings = new ArrayList<>();
+    final List<ScopedVerdict> judgements = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(7);
     private final int seconds;
 
@@ -61,7 +61,7 @@ final class SyntheticRun {
             millis = type == Event.Type.INFO ? 2000 : millis * 5;
         }
         List<Object> value = Arrays.asList((long) number % 5, (long) number);
-        var about = About.node("n" + number % 3).withMode("strict").at(100 + number, 4);
+        var about = CallMetadata.node("n" + number % 3).withMode("strict").at(100 + number, 4);
         var invoke = add(nanos, number, Event.Type.INVOKE, workload, function, value, about);
         add(nanos + (long) (millis * 1e6), number, type, workload, function, value, about);
         assert invoke.index() >= 0;
@@ -74,10 +74,10 @@ final class SyntheticRun {
             String workload,
             String function,
             Object value,
-            About about) {
+            CallMetadata about) {
         var failure =
                 type == Event.Type.INFO || type == Event.Type.FAIL
-                        ? new Failure(Failure.Kind.TIMEOUT, "no answer from <node> & co")
+                        ? new OpFailure(OpFailure.Kind.TIMEOUT, "no answer from <node> & co")
                         : null;
         var event =
                 new Event(
@@ -100,7 +100,7 @@ final class SyntheticRun {
             var leads = node == reign % 3;
             var isSilent = random.nextInt(60) == 0;
             sightings.add(
-                    new Sighting(
+                    new NodeSample(
                             nanos,
                             node,
                             isSilent ? State.SILENT : leads ? State.LEADS : State.FOLLOWS,
@@ -111,7 +111,7 @@ final class SyntheticRun {
 
     /// A stale read of the register with four calls around it.
     SyntheticRun withAnomaly() {
-        var about = About.node("n1").withMode("strict").at(991, 4);
+        var about = CallMetadata.node("n1").withMode("strict").at(991, 4);
         long at = seconds * 500_000_000L;
         var first = events.size();
         add(at, 9001, Event.Type.INVOKE, "register", "write", List.of(5L, 41L), about);
@@ -127,9 +127,9 @@ final class SyntheticRun {
             indexes.add(i);
         }
         judgements.add(
-                new Judgement(
+                new ScopedVerdict(
                         "register",
-                        Verdict.of(
+                        CheckerVerdict.of(
                                 "linearizable",
                                 List.of(
                                         new Anomaly(
@@ -143,9 +143,9 @@ final class SyntheticRun {
 
     Report report() {
         judgements.add(
-                new Judgement(
+                new ScopedVerdict(
                         "set",
-                        Verdict.of("set", List.of(), Map.of("added", 5213L, "lost", 0L)),
+                        CheckerVerdict.of("set", List.of(), Map.of("added", 5213L, "lost", 0L)),
                         31));
         var facts = new LinkedHashMap<String, String>();
         facts.put("seed", "4711");

@@ -3,8 +3,8 @@ package dev.mainstay.jepsen.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.checker.Anomaly;
-import dev.mainstay.jepsen.checker.Verdict;
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.checker.CheckerVerdict;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.history.Recorder;
 import dev.mainstay.jepsen.torture.Difference.Held;
@@ -48,7 +48,7 @@ class DifferenceTest {
     @Test
     void theCallsThatMadeThem_areShown_andNoOthers() throws Exception {
         var diverged = new Anomaly("diverged", List.of(), "b differs");
-        var verdict = Verdict.of("digests", List.of(diverged), Map.of());
+        var verdict = CheckerVerdict.of("digests", List.of(diverged), Map.of());
         var file = folder.resolve(HistoryFile.NAME);
         var recorder = new Recorder(event -> {});
         call(recorder, "write", 8);
@@ -56,14 +56,15 @@ class DifferenceTest {
         call(recorder, "write", 7);
         HistoryFile.write(file, recorder.history());
 
-        var shown = new Comparison(verdict, Set.of(8L)).withCalls(file);
+        var shown = new MemberComparison(verdict, Set.of(8L)).withCalls(file);
 
         assertThat(shown.anomalies())
                 .containsExactly(new Anomaly("diverged", List.of(1L), "b differs"));
     }
 
     private static void call(Recorder recorder, String function, long revision) {
-        var invoke = recorder.invoke(0, "register", function, List.of(1L, 2L), About.NOTHING);
-        recorder.ok(invoke, invoke.value(), About.NOTHING.at(revision, 1));
+        var invoke =
+                recorder.invoke(0, "register", function, List.of(1L, 2L), CallMetadata.NOTHING);
+        recorder.ok(invoke, invoke.value(), CallMetadata.NOTHING.at(revision, 1));
     }
 }

@@ -1,10 +1,10 @@
 package dev.mainstay.jepsen.torture;
 
 import dev.mainstay.jepsen.checker.Checker;
-import dev.mainstay.jepsen.history.About;
-import dev.mainstay.jepsen.workload.Site;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.workload.Worker;
 import dev.mainstay.jepsen.workload.Workload;
+import dev.mainstay.jepsen.workload.WorkloadTarget;
 import java.util.List;
 import java.util.Queue;
 
@@ -19,12 +19,12 @@ record FakeWorkload(String name, Queue<String> diary, Runnable inStep) implement
     }
 
     @Override
-    public void begin(Site site) {
+    public void begin(WorkloadTarget site) {
         diary.add("begin");
     }
 
     @Override
-    public List<Worker> workers(Site site) {
+    public List<Worker> workers(WorkloadTarget site) {
         return List.of(
                 new Worker() {
                     @Override
@@ -33,8 +33,9 @@ record FakeWorkload(String name, Queue<String> diary, Runnable inStep) implement
                         inStep.run();
                         var process = site.recorder().newProcess();
                         var call =
-                                site.recorder().invoke(process, name, "do", 1L, About.node("n1"));
-                        site.recorder().ok(call, 1L, About.node("n1"));
+                                site.recorder()
+                                        .invoke(process, name, "do", 1L, CallMetadata.node("n1"));
+                        site.recorder().ok(call, 1L, CallMetadata.node("n1"));
                     }
 
                     @Override
@@ -50,7 +51,7 @@ record FakeWorkload(String name, Queue<String> diary, Runnable inStep) implement
     }
 
     @Override
-    public void finish(Site site) {
+    public void finish(WorkloadTarget site) {
         diary.add("finish");
     }
 

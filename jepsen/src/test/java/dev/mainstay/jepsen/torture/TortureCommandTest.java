@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.history.About;
+import dev.mainstay.jepsen.history.CallMetadata;
 import dev.mainstay.jepsen.history.HistoryFile;
 import dev.mainstay.jepsen.history.HistoryWriter;
 import dev.mainstay.jepsen.history.Recorder;
@@ -152,7 +152,7 @@ class TortureCommandTest {
         try (var writer = new HistoryWriter(home.resolve(HistoryFile.NAME))) {
             var recorder = new Recorder(writer);
             var fault = recorder.fault("kill/leader", null);
-            var about = About.node("n1");
+            var about = CallMetadata.node("n1");
             var write = recorder.invoke(0, "register", "write", List.of(5L, written), about);
             recorder.ok(write, write.value(), about.at(11, 1));
             recorder.healed(fault, Map.of("proven", true, "trace", "term 1 -> 2"));

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.jepsen.checker.Anomaly;
-import dev.mainstay.jepsen.checker.Verdict;
+import dev.mainstay.jepsen.checker.CheckerVerdict;
 import dev.mainstay.jepsen.mutant.Mutant;
-import dev.mainstay.jepsen.report.Judgement;
+import dev.mainstay.jepsen.report.ScopedVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class TortureTest {
     void whatARunFound_stands_ifItsCleanUpFails() throws Exception {
         var arena = new FakeArena(folder);
         arena.failsToClose = true;
-        var found = new Runner.Ran(new Findings(), Map.of(), false);
+        var found = new RunDriver.Ran(new RunChecks(), Map.of(), false);
 
         var ran = Torture.closing(arena, _ -> found);
 
@@ -89,7 +89,7 @@ class TortureTest {
 
     private static String sentence(String... found) {
         var anomalies = Stream.of(found).map(name -> new Anomaly(name, List.of(), "")).toList();
-        var verdict = Verdict.of("set", anomalies, Map.of());
-        return Torture.sentence(MUTANT, List.of(new Judgement("set", verdict, 0)));
+        var verdict = CheckerVerdict.of("set", anomalies, Map.of());
+        return Torture.sentence(MUTANT, List.of(new ScopedVerdict("set", verdict, 0)));
     }
 }

@@ -9,10 +9,10 @@ import dev.mainstay.jepsen.checker.RevisionFloor;
 import dev.mainstay.jepsen.cluster.KvCluster;
 import dev.mainstay.jepsen.cluster.MainstayCluster;
 import dev.mainstay.jepsen.history.Event;
-import dev.mainstay.jepsen.history.Failure;
-import dev.mainstay.jepsen.history.History;
 import dev.mainstay.jepsen.history.Op;
+import dev.mainstay.jepsen.history.OpFailure;
 import dev.mainstay.jepsen.history.Recorder;
+import dev.mainstay.jepsen.history.RunHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +81,7 @@ class WorkloadsTest {
         }
     }
 
-    private static History run(KvCluster cluster, List<String> names) throws Exception {
+    private static RunHistory run(KvCluster cluster, List<String> names) throws Exception {
         var endpoints = cluster.endpoints();
         try (var database =
                 Mainstay.builder(endpoints.toArray(String[]::new))
@@ -102,8 +102,8 @@ class WorkloadsTest {
         }
     }
 
-    private static Site site(List<String> endpoints, Database database) {
-        return new Site(
+    private static WorkloadTarget site(List<String> endpoints, Database database) {
+        return new WorkloadTarget(
                 endpoints,
                 database,
                 endpoints.stream().map(database::pinned).toList(),
@@ -138,7 +138,7 @@ class WorkloadsTest {
     }
 
     /// With an acknowledgement, or a no of the store's own.
-    private static long percentAnswered(History history) {
+    private static long percentAnswered(RunHistory history) {
         var ops = history.ops();
         var answered = ops.stream().filter(WorkloadsTest::isAnswered).count();
         return answered * 100 / ops.size();
@@ -150,8 +150,8 @@ class WorkloadsTest {
         return op.isOk()
                 || (op.type() == Event.Type.FAIL
                         && failure != null
-                        && (failure.kind() == Failure.Kind.PRECONDITION
-                                || failure.kind() == Failure.Kind.CONFLICT
-                                || failure.kind() == Failure.Kind.REFUSED));
+                        && (failure.kind() == OpFailure.Kind.PRECONDITION
+                                || failure.kind() == OpFailure.Kind.CONFLICT
+                                || failure.kind() == OpFailure.Kind.REFUSED));
     }
 }

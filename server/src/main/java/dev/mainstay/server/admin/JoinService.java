@@ -5,7 +5,7 @@ import com.google.protobuf.Value;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.server.security.Audit;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Verdict;
@@ -69,7 +69,7 @@ public final class JoinService {
         this.directory = directory;
     }
 
-    /// What [Authority#adopt] takes, from the node behind `channel`.
+    /// What [CertificateAuthority#adopt] takes, from the node behind `channel`.
     ///
     /// @param host under which others reach the node
     public static Map<String, String> ask(
@@ -139,10 +139,10 @@ public final class JoinService {
 
     private Map<String, String> admit(@Nullable X509Certificate shown, Struct question)
             throws IOException, InterruptedException {
-        if (!Authority.isIn(directory)) {
+        if (!CertificateAuthority.isIn(directory)) {
             throw refusal("this cluster has no authority of its own: copy certificates");
         }
-        var authority = Authority.open(directory);
+        var authority = CertificateAuthority.open(directory);
         var name = shown == null ? null : authority.token(shown);
         if (name == null) {
             throw refusal("this takes a token: mainstay token makes one");

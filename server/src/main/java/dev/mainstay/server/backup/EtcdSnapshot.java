@@ -8,8 +8,8 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import dev.mainstay.statemachine.mvcc.Records;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -119,9 +119,9 @@ public final class EtcdSnapshot {
                     false,
                     (key, version) -> {
                         batch.put(
-                                Family.ENDED,
-                                Records.ended(version.modRevision(), key),
-                                Records.record(key, version));
+                                ColumnFamily.ENDED,
+                                VersionRecords.ended(version.modRevision(), key),
+                                VersionRecords.record(key, version));
                         if (batch.count() == BATCH_ROWS) {
                             rows.write(batch);
                             batch.clear();
@@ -131,7 +131,7 @@ public final class EtcdSnapshot {
             rows.write(batch);
             long last = 0;
             long sub = 0;
-            try (var all = rows.scan(Family.ENDED, number(0), null, false)) {
+            try (var all = rows.scan(ColumnFamily.ENDED, number(0), null, false)) {
                 while (all.next()) {
                     long revision = ByteBuffer.wrap(all.key()).getLong();
                     sub = revision == last ? sub + 1 : 0;
@@ -149,7 +149,7 @@ public final class EtcdSnapshot {
 
     private static byte[] keyValue(byte[] row, byte[] record) {
         var key = Arrays.copyOfRange(row, Long.BYTES, row.length);
-        var version = Records.version(key, record);
+        var version = VersionRecords.version(key, record);
         return KeyValue.newBuilder()
                 .setKey(ByteString.copyFrom(key, 1, key.length - 1))
                 .setCreateRevision(version.createRevision())

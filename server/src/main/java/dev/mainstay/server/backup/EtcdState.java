@@ -7,14 +7,14 @@ import dev.mainstay.statemachine.mvcc.Hash64;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.LeaseRows;
-import dev.mainstay.statemachine.mvcc.Marks;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
-import dev.mainstay.statemachine.mvcc.Records;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteStore;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -80,7 +80,10 @@ final class EtcdState {
         while (found.isPresent() && found.get().next()) {
             var lease = EtcdLease.decode(found.get().value());
             leases.put(lease.id(), lease.ttlSeconds());
-            batch.put(Family.LEASE, LeaseRows.lease(lease.id()), LeaseRows.ttl(lease.ttlSeconds()));
+            batch.put(
+                    ColumnFamily.LEASE,
+                    LeaseRows.lease(lease.id()),
+                    LeaseRows.ttl(lease.ttlSeconds()));
             othersSum += Hash64.ofLease(lease.id(), lease.ttlSeconds());
             writeIfFull();
         }
@@ -118,7 +121,7 @@ final class EtcdState {
     private void take(KeyValue found, boolean isDeletion) {
         var key = Keyspace.kv(found.getKey().toByteArray());
         if (isDeletion) {
-            batch.delete(Family.CURRENT, key.bytes());
+            batch.delete(ColumnFamily.CURRENT, key.bytes());
         } else {
             var version =
                     new Version(
@@ -127,7 +130,7 @@ final class EtcdState {
                             found.getVersion(),
                             found.getLease(),
                             found.getValue().toByteArray());
-            batch.put(Family.CURRENT, key.bytes(), Records.record(key, version));
+            batch.put(ColumnFamily.CURRENT, key.bytes(), VersionRecords.record(key, version));
         }
         newest.add(new ChangeRows.Touched(key, !isDeletion, 0));
     }
@@ -137,16 +140,16 @@ final class EtcdState {
         write();
         try (var all =
                 rows.scan(
-                        Family.CURRENT,
+                        ColumnFamily.CURRENT,
                         new byte[] {Keyspace.KV},
                         Keyspace.kvEnd().bytes(),
                         false)) {
             while (all.next()) {
                 var key = Key.wrap(all.key());
-                var version = Records.version(all.key(), all.value());
+                var version = VersionRecords.version(all.key(), all.value());
                 kvSum += Hash64.of(key, version);
                 if (leases.containsKey(version.lease())) {
-                    batch.put(Family.LEASE, LeaseRows.key(version.lease(), key), new byte[0]);
+                    batch.put(ColumnFamily.LEASE, LeaseRows.key(version.lease(), key), new byte[0]);
                     writeIfFull();
                 }
             }
@@ -158,14 +161,14 @@ final class EtcdState {
         changes.add(revision, 0, new ChangeRows.Id(0, 0), newest);
         changes.finish();
         var marks =
-                new Marks(
+                new StateMetadata(
                         new Position(INDEX, 1, revision, 0, micros),
-                        new Marks.Floors(revision, revision, revision),
-                        new Marks.Sums(kvSum, othersSum, 0),
-                        new Marks.Cursors(revision, revision, revision, revision),
+                        new StateMetadata.Floors(revision, revision, revision),
+                        new StateMetadata.Sums(kvSum, othersSum, 0),
+                        new StateMetadata.Cursors(revision, revision, revision, revision),
                         0,
                         revision);
-        batch.put(Family.META, MetaRows.marks(), marks.encode());
+        batch.put(ColumnFamily.META, MetaRows.marks(), marks.encode());
         write();
         rows.flush();
     }

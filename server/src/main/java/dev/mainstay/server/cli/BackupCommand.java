@@ -39,15 +39,15 @@ final class BackupCommand implements Callable<Integer> {
             description = "gRPC addresses of nodes; the first that can gives the backup.")
     private List<String> endpoints = List.of();
 
-    @Mixin private Access access = new Access();
+    @Mixin private ConnectionOptions access = new ConnectionOptions();
 
     @Parameters(paramLabel = "FILE", description = "The file to write; it must not exist.")
     private Path file = Path.of("");
 
     @Override
-    public Integer call() throws Failure, BadConfig, IOException {
+    public Integer call() throws CommandFailure, BadConfig, IOException {
         if (Files.exists(file)) {
-            throw new Failure(file + " exists already");
+            throw new CommandFailure(file + " exists already");
         }
         var part = file.resolveSibling(file.getFileName() + ".part");
         try {
@@ -63,7 +63,7 @@ final class BackupCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void fetch(Path part) throws Failure, BadConfig, IOException {
+    private void fetch(Path part) throws CommandFailure, BadConfig, IOException {
         var failures = new ArrayList<String>();
         for (var endpoint : access.endpoints(endpoints)) {
             Files.deleteIfExists(part);
@@ -73,11 +73,11 @@ final class BackupCommand implements Callable<Integer> {
                 out.force(true);
                 warnIfAlone(remote);
                 return;
-            } catch (Failure e) {
+            } catch (CommandFailure e) {
                 failures.add(e.getMessage());
             }
         }
-        throw new Failure("no node gives a backup: " + String.join("; ", failures));
+        throw new CommandFailure("no node gives a backup: " + String.join("; ", failures));
     }
 
     private static void warnIfAlone(RemoteAdmin remote) {
@@ -87,7 +87,7 @@ final class BackupCommand implements Callable<Integer> {
                         "mainstay: %s has no leader: the backup may lack the newest commits%n",
                         remote);
             }
-        } catch (Failure e) {
+        } catch (CommandFailure e) {
             System.err.println("mainstay: the backup's age is unknown: " + e.getMessage());
         }
     }

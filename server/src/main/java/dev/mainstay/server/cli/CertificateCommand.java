@@ -49,7 +49,7 @@ final class CertificateCommand implements Callable<Integer> {
     private Path folder = Path.of("");
 
     @Override
-    public Integer call() throws Failure, BadConfig, IOException {
+    public Integer call() throws CommandFailure, BadConfig, IOException {
         if (name != null && revoked == null) {
             make(name);
         } else if (name == null && revoked != null) {
@@ -58,20 +58,20 @@ final class CertificateCommand implements Callable<Integer> {
                     "revoked: this certificate of %s. This node tells the others, once it runs and has a leader."
                             .formatted(whose));
         } else {
-            throw new Failure("certificate needs either a client's NAME or --revoke CRT");
+            throw new CommandFailure("certificate needs either a client's NAME or --revoke CRT");
         }
         return 0;
     }
 
-    private void make(String name) throws Failure, BadConfig, IOException {
+    private void make(String name) throws CommandFailure, BadConfig, IOException {
         if (!name.matches("[A-Za-z0-9_@][A-Za-z0-9_@.-]{0,62}") || name.startsWith("join-")) {
-            throw new Failure("a client's name has 1 to 63 letters, digits, _, @, . or -");
+            throw new CommandFailure("a client's name has 1 to 63 letters, digits, _, @, . or -");
         }
         var authority = TokenCommand.authority(file);
         try {
             authority.admit(name, folder);
         } catch (FileAlreadyExistsException e) {
-            throw new Failure(e.getFile() + " exists already");
+            throw new CommandFailure(e.getFile() + " exists already");
         }
     }
 }

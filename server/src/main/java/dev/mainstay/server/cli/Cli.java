@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "mainstay",
         mixinStandardHelpOptions = true,
-        versionProvider = Version.class,
+        versionProvider = VersionProvider.class,
         description = "A replicated key-value database.",
         footer = "%nTo attack a cluster and judge it: mainstay torture --help",
         subcommands = HelpCommand.class)
@@ -56,16 +56,16 @@ public final class Cli {
     private static int explain(Exception e, CommandLine command, CommandLine.ParseResult parsed)
             throws Exception {
         return switch (e) {
-            case Failure _, BadConfig _, StartRefused _ ->
+            case CommandFailure _, BadConfig _, StartRefused _ ->
                     say(command.getErr(), String.valueOf(e.getMessage()));
-            case IOException io -> say(command.getErr(), Reason.of(io));
+            case IOException io -> say(command.getErr(), FileErrors.of(io));
             default -> throw e;
         };
     }
 
     private static int explain(CommandLine.ParameterException e, String[] args) {
         var command = e.getCommandLine();
-        say(command.getErr(), Misuse.of(e));
+        say(command.getErr(), UsageErrors.of(e));
         command.getErr().println("see: " + command.getCommandSpec().qualifiedName() + " --help");
         return CommandLine.ExitCode.USAGE;
     }

@@ -60,17 +60,18 @@ final class ClusterCommand {
                             paramLabel = "FILE",
                             description = "A backup with whose data the new cluster begins.")
                     @Nullable Path backup)
-            throws Failure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var checked = settings == null ? Map.<String, String>of() : checked(settings);
-        return cluster().start(new Cluster.Wish(nodes, basePort, checked, backup));
+        return cluster().start(new LocalCluster.Wish(nodes, basePort, checked, backup));
     }
 
     private static Map<String, String> checked(Map<String, String> settings)
-            throws Failure, BadConfig {
+            throws CommandFailure, BadConfig {
         ConfigLoader.check(settings);
         for (var key : settings.keySet()) {
             if (key.startsWith("node.") || key.endsWith("_port")) {
-                throw new Failure(key + " differs from node to node and cannot be given for all");
+                throw new CommandFailure(
+                        key + " differs from node to node and cannot be given for all");
             }
         }
         return new TreeMap<>(settings);
@@ -80,7 +81,7 @@ final class ClusterCommand {
             name = "status",
             mixinStandardHelpOptions = true,
             description = "Prints one line per node; what a node that is down said last.")
-    int status() throws Failure, BadConfig, IOException {
+    int status() throws CommandFailure, BadConfig, IOException {
         return cluster().status();
     }
 
@@ -88,7 +89,7 @@ final class ClusterCommand {
             name = "stop",
             mixinStandardHelpOptions = true,
             description = "Stops all nodes: SIGTERM, after 20 s SIGKILL.")
-    int stop() throws Failure, BadConfig, IOException, InterruptedException {
+    int stop() throws CommandFailure, BadConfig, IOException, InterruptedException {
         return cluster().stop();
     }
 
@@ -97,7 +98,7 @@ final class ClusterCommand {
             mixinStandardHelpOptions = true,
             description = "Kills node N with SIGKILL.")
     int kill(@Parameters(paramLabel = "N") int number)
-            throws Failure, BadConfig, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         var cluster = cluster();
         return cluster.kill(cluster.node(number));
     }
@@ -107,7 +108,7 @@ final class ClusterCommand {
             mixinStandardHelpOptions = true,
             description = "Stops node N if it runs, and starts it.")
     int restart(@Parameters(paramLabel = "N") int number)
-            throws Failure, BadConfig, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         var cluster = cluster();
         return cluster.restart(cluster.node(number));
     }
@@ -117,7 +118,7 @@ final class ClusterCommand {
             mixinStandardHelpOptions = true,
             description = "Freezes node N with SIGSTOP.")
     int pause(@Parameters(paramLabel = "N") int number)
-            throws Failure, BadConfig, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         cluster().node(number).signal("STOP");
         return 0;
     }
@@ -127,7 +128,7 @@ final class ClusterCommand {
             mixinStandardHelpOptions = true,
             description = "Lets a paused node N go on.")
     int resume(@Parameters(paramLabel = "N") int number)
-            throws Failure, BadConfig, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         cluster().node(number).signal("CONT");
         return 0;
     }
@@ -137,7 +138,7 @@ final class ClusterCommand {
             mixinStandardHelpOptions = true,
             description = "Erases node N's data and brings it back as a new member.")
     int replace(@Parameters(paramLabel = "N") int number)
-            throws Failure, BadConfig, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
         var cluster = cluster();
         return cluster.replace(cluster.node(number));
     }
@@ -152,7 +153,7 @@ final class ClusterCommand {
     int recover(
             @Parameters(paramLabel = "N") int number,
             @Option(names = "--yes", description = "Do not ask.") boolean isAgreed)
-            throws Failure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var cluster = cluster();
         return cluster.recover(cluster.node(number), isAgreed);
     }
@@ -161,16 +162,16 @@ final class ClusterCommand {
             name = "destroy",
             mixinStandardHelpOptions = true,
             description = "Kills all nodes and deletes the folder.")
-    int destroy() throws Failure, BadConfig, IOException, InterruptedException {
+    int destroy() throws CommandFailure, BadConfig, IOException, InterruptedException {
         return cluster().destroy();
     }
 
-    private Cluster cluster() throws Failure {
+    private LocalCluster cluster() throws CommandFailure {
         var home = Path.of(System.getProperty("mainstay.home", "."));
         var path = directory == null ? home.resolve(".cluster") : directory;
-        return new Cluster(
+        return new LocalCluster(
                 new ClusterFolder(path.toAbsolutePath().normalize()),
                 starter,
-                Launch.ofThisProcess());
+                LaunchCommand.ofThisProcess());
     }
 }

@@ -61,10 +61,10 @@ record ClusterFolder(Path path) {
         }
     }
 
-    Description read() throws Failure {
+    Description read() throws CommandFailure {
         var file = path.resolve(DESCRIPTION);
         if (!Files.exists(file)) {
-            throw new Failure(
+            throw new CommandFailure(
                     Files.exists(path)
                             ? path + " is not a cluster's folder: it has no " + DESCRIPTION
                             : "there is no cluster in " + path + ": run cluster start");
@@ -72,7 +72,7 @@ record ClusterFolder(Path path) {
         try {
             return parse(ConfigFactory.parseFile(file.toFile()));
         } catch (ConfigException | IllegalArgumentException e) {
-            throw new Failure(file + " is damaged: " + e.getMessage());
+            throw new CommandFailure(file + " is damaged: " + e.getMessage());
         }
     }
 
@@ -126,7 +126,7 @@ record ClusterFolder(Path path) {
         return path.resolve("n" + k);
     }
 
-    List<ClusterNode> nodes(@Nullable Launch launch) throws Failure, BadConfig {
+    List<ClusterNode> nodes(@Nullable LaunchCommand launch) throws CommandFailure, BadConfig {
         var nodes = new ArrayList<ClusterNode>();
         for (int k = 0; k < read().nodes(); k++) {
             nodes.add(new ClusterNode(node(k), launch));

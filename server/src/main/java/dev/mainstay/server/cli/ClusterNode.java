@@ -21,10 +21,10 @@ final class ClusterNode {
 
     private final Path folder;
     private final NodeConfig config;
-    private final @Nullable Launch launch;
+    private final @Nullable LaunchCommand launch;
 
     /// @param launch null when no process will be started
-    ClusterNode(Path folder, @Nullable Launch launch) throws BadConfig {
+    ClusterNode(Path folder, @Nullable LaunchCommand launch) throws BadConfig {
         this.folder = folder;
         this.config = ConfigLoader.load(folder.resolve("node.conf"));
         this.launch = launch;
@@ -39,28 +39,28 @@ final class ClusterNode {
     }
 
     String grpcAddress() {
-        return Addresses.join(config.advertise().host(), config.advertise().grpcPort());
+        return MemberAddresses.join(config.advertise().host(), config.advertise().grpcPort());
     }
 
     /// The caller closes it.
-    RemoteAdmin admin() throws Failure {
-        return new RemoteAdmin(grpcAddress(), Access.inside(config.directory()));
+    RemoteAdmin admin() throws CommandFailure {
+        return new RemoteAdmin(grpcAddress(), ConnectionOptions.inside(config.directory()));
     }
 
     /// The process started last, running or not; empty after it was stopped on purpose.
-    Optional<Proc> process() throws IOException {
-        return Proc.read(folder.resolve("pid"));
+    Optional<OsProcess> process() throws IOException {
+        return OsProcess.read(folder.resolve("pid"));
     }
 
-    Proc.State state() throws IOException {
-        return process().map(Proc::state).orElse(Proc.State.GONE);
+    OsProcess.State state() throws IOException {
+        return process().map(OsProcess::state).orElse(OsProcess.State.GONE);
     }
 
     boolean isRunning() throws IOException {
-        return state() != Proc.State.GONE;
+        return state() != OsProcess.State.GONE;
     }
 
-    void start() throws Failure, IOException {
+    void start() throws CommandFailure, IOException {
         var journal = folder.resolve("journal.log");
         if (Files.exists(journal) && Files.size(journal) > JOURNAL_BYTES_MAX) {
             Files.move(
@@ -69,9 +69,9 @@ final class ClusterNode {
         var process =
                 Objects.requireNonNull(launch)
                         .run(journal, "server", "--config", folder + "/node.conf");
-        var found = Proc.find(process.pid());
+        var found = OsProcess.find(process.pid());
         if (found.isEmpty()) {
-            throw new Failure(name() + " ended at once: " + lastLine());
+            throw new CommandFailure(name() + " ended at once: " + lastLine());
         }
         found.get().write(folder.resolve("pid"));
     }
@@ -82,9 +82,9 @@ final class ClusterNode {
     }
 
     /// Sends a signal to the node's process, which must be running.
-    void signal(String name) throws Failure, IOException, InterruptedException {
+    void signal(String name) throws CommandFailure, IOException, InterruptedException {
         if (!isRunning()) {
-            throw new Failure(name() + " is not running");
+            throw new CommandFailure(name() + " is not running");
         }
         process().orElseThrow().signal(name);
     }

@@ -21,7 +21,7 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /// Makes the folder if it is missing.
-    static DirectoryLock take(Path directory) throws Failure, IOException {
+    static DirectoryLock take(Path directory) throws CommandFailure, IOException {
         PrivateFiles.createFolder(directory);
         requireOwn(directory);
         var channel =
@@ -31,7 +31,7 @@ final class DirectoryLock implements AutoCloseable {
                         StandardOpenOption.WRITE);
         if (!isLocked(channel)) {
             channel.close();
-            throw new Failure(directory + " is in use by another process");
+            throw new CommandFailure(directory + " is in use by another process");
         }
         // RocksDB's native code is unpacked here if the temporary folder is mounted noexec.
         System.setProperty("mainstay.native.fallback", directory.toString());
@@ -39,13 +39,13 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /// What root writes there first, its owner could not read later.
-    private static void requireOwn(Path directory) throws Failure, IOException {
+    private static void requireOwn(Path directory) throws CommandFailure, IOException {
         var user = System.getProperty("user.name", "");
         var owner = Files.getOwner(directory).getName();
         var lock = directory.resolve(FILE);
         boolean isUsed = Files.exists(lock) && Files.getOwner(lock).getName().equals(user);
         if (user.equals("root") && !owner.equals(user) && !isUsed) {
-            throw new Failure(
+            throw new CommandFailure(
                     "%s belongs to %s: run this as that user, with sudo -u %s"
                             .formatted(directory, owner, owner));
         }

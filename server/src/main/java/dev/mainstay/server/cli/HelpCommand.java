@@ -30,7 +30,8 @@ final class HelpCommand implements Callable<Integer> {
         for (var word : words) {
             var next = command.getSubcommands().get(word);
             if (next == null) {
-                throw new CommandLine.ParameterException(command, Misuse.unknown(command, word));
+                throw new CommandLine.ParameterException(
+                        command, UsageErrors.unknown(command, word));
             }
             command = next;
         }

@@ -2,7 +2,7 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.consensus.DurableFiles;
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.backup.AnyBackup;
+import dev.mainstay.server.backup.BackupSource;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.security.PrivateFiles;
@@ -26,51 +26,54 @@ final class NewCluster {
     private final List<Member> members = new ArrayList<>();
 
     /// Nothing is written before everything is checked: a refused start leaves no trace.
-    NewCluster(ClusterFolder folder, NodeStarter starter, Cluster.Wish wish)
-            throws Failure, BadConfig, IOException {
+    NewCluster(ClusterFolder folder, NodeStarter starter, LocalCluster.Wish wish)
+            throws CommandFailure, BadConfig, IOException {
         this.folder = folder;
         this.starter = starter;
         int count = wish.nodes() == null ? 3 : wish.nodes();
         int port = wish.basePort() == null ? 7400 : wish.basePort();
         if (count < 1 || count > 9 || port < 1 || port + 10 * count > 65_535) {
-            throw new Failure("--nodes is 1 to 9, and all ports must be below 65536");
+            throw new CommandFailure("--nodes is 1 to 9, and all ports must be below 65536");
         }
         description =
-                new ClusterFolder.Description(Addresses.newNumber(), count, port, wish.settings());
+                new ClusterFolder.Description(
+                        MemberAddresses.newNumber(), count, port, wish.settings());
         for (int k = 0; k < count; k++) {
             var config = folder.nodeConfig(description, k);
             configs.add(config);
-            members.add(Addresses.newMember(config));
+            members.add(MemberAddresses.newMember(config));
         }
         requirePorts();
     }
 
-    private void requirePorts() throws Failure, BadConfig {
+    private void requirePorts() throws CommandFailure, BadConfig {
         try {
             for (var config : configs) {
-                Ports.check(config);
+                PortCheck.check(config);
                 requireDoors(config);
             }
-        } catch (Failure e) {
+        } catch (CommandFailure e) {
             int free =
-                    Ports.freeBase(
+                    PortCheck.freeBase(
                             description.basePort(),
                             description.nodes(),
                             (base, k) -> folder.nodeConfig(description.withBasePort(base), k));
-            throw free == 0 ? e : new Failure(e.getMessage() + "; free is: --base-port " + free);
+            throw free == 0
+                    ? e
+                    : new CommandFailure(e.getMessage() + "; free is: --base-port " + free);
         }
     }
 
-    static void requireDoors(NodeConfig config) throws Failure {
+    static void requireDoors(NodeConfig config) throws CommandFailure {
         if (config.isOpenToAll()) {
-            throw new Failure(config.openness());
+            throw new CommandFailure(config.openness());
         }
     }
 
     /// @param backup what it begins with; null = nothing
     void write(@Nullable Path backup) throws StartRefused, IOException {
         if (backup != null) {
-            var _ = AnyBackup.check(backup);
+            var _ = BackupSource.check(backup);
         }
         try {
             folder.configure(description);
@@ -86,7 +89,7 @@ final class NewCluster {
 
     private void fill(Path directory, Member self, @Nullable Path backup)
             throws StartRefused, IOException {
-        var who = new Bootstrap(description.group(), self.id(), members);
+        var who = new BootstrapOptions(description.group(), self.id(), members);
         PrivateFiles.createFolder(directory);
         if (backup == null) {
             starter.permit(directory, who);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 final class NoNodes implements NodeStarter {
 
     @Override
-    public void permit(Path dataDirectory, Bootstrap bootstrap) {
+    public void permit(Path dataDirectory, BootstrapOptions bootstrap) {
         throw new AssertionError("no node is started here");
     }
 
@@ -18,12 +18,12 @@ final class NoNodes implements NodeStarter {
     }
 
     @Override
-    public void restore(Path backup, Path dataDirectory, Bootstrap bootstrap) {
+    public void restore(Path backup, Path dataDirectory, BootstrapOptions bootstrap) {
         throw new AssertionError("no node is started here");
     }
 
     @Override
-    public boolean recover(Path dataDirectory, Bootstrap bootstrap, Consent consent) {
+    public boolean recover(Path dataDirectory, BootstrapOptions bootstrap, Consent consent) {
         throw new AssertionError("no node is started here");
     }
 

@@ -10,16 +10,16 @@ public interface NodeStarter {
 
     /// Writes into the empty data directory the permission to begin with nothing: without it a node
     /// refuses to start on an empty disk.
-    void permit(Path dataDirectory, Bootstrap bootstrap) throws IOException;
+    void permit(Path dataDirectory, BootstrapOptions bootstrap) throws IOException;
 
     /// Fills the empty data directory with what a backup holds: the first start is then that of a
     /// member of a new cluster, as `bootstrap` says. After a failure the directory is as it was.
-    void restore(Path backup, Path dataDirectory, Bootstrap bootstrap)
+    void restore(Path backup, Path dataDirectory, BootstrapOptions bootstrap)
             throws IOException, StartRefused;
 
     /// Makes the data of a member whose cluster has lost its majority those of the first member of
     /// a new one, with `consent` once it is known how far they are; else they stay as they are.
-    boolean recover(Path dataDirectory, Bootstrap bootstrap, Consent consent)
+    boolean recover(Path dataDirectory, BootstrapOptions bootstrap, Consent consent)
             throws IOException, StartRefused;
 
     /// The last log entry that a survivor has.

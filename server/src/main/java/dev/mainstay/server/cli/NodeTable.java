@@ -9,8 +9,8 @@ import java.util.Optional;
 final class NodeTable {
 
     private final List<ClusterNode> nodes;
-    private final Table table =
-            new Table("NODE", "STATE", "PID", "ROLE", "TERM", "APPLIED", "LAG", "ADDRESS");
+    private final TextTable table =
+            new TextTable("NODE", "STATE", "PID", "ROLE", "TERM", "APPLIED", "LAG", "ADDRESS");
     private final List<String> remarks = new ArrayList<>();
     private boolean isLed;
 
@@ -25,14 +25,14 @@ final class NodeTable {
     }
 
     /// Returns the exit code of [StatusCommand].
-    int print() throws Failure, IOException {
+    int print() throws CommandFailure, IOException {
         for (var node : nodes) {
             add(node);
         }
         table.lines().forEach(Cli::print);
         remarks.forEach(Cli::print);
         if (stopped < nodes.size() && down * 2 >= nodes.size()) {
-            Cli.print(LostMajority.WAY_OUT);
+            Cli.print(LocalRecovery.WAY_OUT);
         }
         if (!isLed) {
             return 1;
@@ -40,10 +40,10 @@ final class NodeTable {
         return isDegraded ? StatusCommand.DEGRADED : 0;
     }
 
-    private void add(ClusterNode node) throws Failure, IOException {
+    private void add(ClusterNode node) throws CommandFailure, IOException {
         var state = node.state();
         var process = node.process();
-        var report = state == Proc.State.RUNNING ? node.ask() : NodeReport.NONE;
+        var report = state == OsProcess.State.RUNNING ? node.ask() : NodeReport.NONE;
         table.add(
                 node.name(),
                 switch (state) {
@@ -51,7 +51,7 @@ final class NodeTable {
                     case PAUSED -> "paused";
                     case GONE -> process.isPresent() ? "halted" : "stopped";
                 },
-                state == Proc.State.GONE ? "-" : String.valueOf(process.orElseThrow().pid()),
+                state == OsProcess.State.GONE ? "-" : String.valueOf(process.orElseThrow().pid()),
                 report.map(NodeReport::role).orElse("-"),
                 number(report.map(NodeReport::term)),
                 number(report.map(NodeReport::applied)),
@@ -62,7 +62,7 @@ final class NodeTable {
         if (report.filter(NodeReport::isDiskFull).isPresent()) {
             remarks.add(NodeReport.nearlyFull(node.name()));
         }
-        if (state == Proc.State.GONE) {
+        if (state == OsProcess.State.GONE) {
             down++;
             stopped += process.isPresent() ? 0 : 1;
             remarks.add(node.name() + " last said: " + node.lastLine());

@@ -2,7 +2,7 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.server.admin.JoinService;
 import dev.mainstay.server.config.NodeConfig;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.JoinToken;
 import io.grpc.Grpc;
 import io.grpc.StatusRuntimeException;
@@ -21,9 +21,9 @@ final class OwnCertificates {
     /// @return whether it has made one
     static boolean found(NodeConfig config, boolean isWanted) throws IOException {
         boolean isGiven = config.security().certificate() != null;
-        boolean isThere = Authority.open(config.directory()).hasKeys();
+        boolean isThere = CertificateAuthority.open(config.directory()).hasKeys();
         if (!isGiven && !isThere && (isWanted || config.isOpenToAll())) {
-            var _ = Authority.found(config.directory());
+            var _ = CertificateAuthority.found(config.directory());
             LoggerFactory.getLogger(OwnCertificates.class)
                     .info("a new authority vouches for this cluster's nodes: mainstay token");
             return true;
@@ -33,18 +33,18 @@ final class OwnCertificates {
 
     /// Has a member vouch for this node, unless it has done so.
     static void fetch(NodeConfig config, String endpoint, String token)
-            throws Failure, IOException {
+            throws CommandFailure, IOException {
         if (config.security().certificate() != null) {
-            throw new Failure("--token is for nodes without security.tls.certificate");
+            throw new CommandFailure("--token is for nodes without security.tls.certificate");
         }
         var host = config.advertise().host();
-        if (Authority.isIn(config.directory())) {
-            var own = Authority.open(config.directory());
+        if (CertificateAuthority.isIn(config.directory())) {
+            var own = CertificateAuthority.open(config.directory());
             if (own.hasKeys() || own.isCertified(host)) {
                 return;
             }
         }
-        var address = Addresses.endpoint(endpoint);
+        var address = MemberAddresses.endpoint(endpoint);
         var known = JoinToken.parse(token);
         var credentials =
                 TlsChannelCredentials.newBuilder()
@@ -53,11 +53,11 @@ final class OwnCertificates {
                         .build();
         var channel = Grpc.newChannelBuilder(address, credentials).build();
         try {
-            var keys = Authority.newKeys();
+            var keys = CertificateAuthority.newKeys();
             var said = JoinService.ask(channel, config.name(), host, keys.getPublic());
-            var _ = Authority.adopt(config.directory(), said, keys.getPrivate());
+            var _ = CertificateAuthority.adopt(config.directory(), said, keys.getPrivate());
         } catch (StatusRuntimeException e) {
-            throw new Failure(NoAnswer.of(address, e));
+            throw new CommandFailure(ConnectionErrors.of(address, e));
         } finally {
             channel.shutdownNow();
         }
@@ -65,11 +65,12 @@ final class OwnCertificates {
 
     /// The node's configuration with its certificate, if there is an authority.
     static NodeConfig use(NodeConfig config) throws IOException {
-        if (config.security().certificate() != null || !Authority.isIn(config.directory())) {
+        if (config.security().certificate() != null
+                || !CertificateAuthority.isIn(config.directory())) {
             return config;
         }
         var files =
-                Authority.open(config.directory())
+                CertificateAuthority.open(config.directory())
                         .certify(config.name(), config.advertise().host());
         return config.with(files.certificate(), files.key(), files.clientCa(), files.memberCa());
     }

@@ -4,7 +4,7 @@ import dev.mainstay.server.backup.BackupHeader;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.CertificateAuthority;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -45,46 +45,49 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws Failure, BadConfig, StartRefused, IOException {
+    public Integer call() throws CommandFailure, BadConfig, StartRefused, IOException {
         var config = ConfigLoader.load(file);
         if (config.group() != 0) {
-            throw new Failure(
+            throw new CommandFailure(
                     "remove node.group from "
                             + file
                             + " first: the new cluster has another number");
         }
-        if (!recover(starter, config, Addresses.newNumber(), isAgreed)) {
+        if (!recover(starter, config, MemberAddresses.newNumber(), isAgreed)) {
             return 1;
         }
-        var token = Authority.isIn(config.directory()) ? " --token TOKEN (mainstay token)" : "";
+        var token =
+                CertificateAuthority.isIn(config.directory())
+                        ? " --token TOKEN (mainstay token)"
+                        : "";
         Cli.print(
                 "recovered; start it with: mainstay server --config %s%nThe others join it with empty data directories: mainstay server --config FILE --join %s%s"
-                        .formatted(file, Addresses.newMember(config).grpcAddress(), token));
+                        .formatted(file, MemberAddresses.newMember(config).grpcAddress(), token));
         return 0;
     }
 
     /// False if the operator did not agree: then nothing has changed.
     static boolean recover(NodeStarter starter, NodeConfig config, long group, boolean isAgreed)
-            throws Failure, StartRefused, IOException {
-        var self = Addresses.newMember(config);
+            throws CommandFailure, StartRefused, IOException {
+        var self = MemberAddresses.newMember(config);
         try (var _ = DirectoryLock.take(config.directory())) {
             boolean isDone =
                     starter.recover(
                             config.directory(),
-                            new Bootstrap(group, self.id(), List.of(self)),
+                            new BootstrapOptions(group, self.id(), List.of(self)),
                             survivor -> {
                                 explain(config.name(), survivor);
                                 return isAgreed || isConfirmed();
                             });
             // The keys to let others in may be gone with who had them.
             if (isDone
-                    && Authority.isIn(config.directory())
+                    && CertificateAuthority.isIn(config.directory())
                     && OwnCertificates.found(config, true)) {
                 Cli.print(
                         "The keys of the authority were not here, so there is a new one. Clients need its %s."
                                 .formatted(
                                         config.directory()
-                                                .resolve(Authority.FOLDER)
+                                                .resolve(CertificateAuthority.FOLDER)
                                                 .resolve("ca.crt")));
             }
             return isDone;

@@ -63,24 +63,24 @@ final class RemoteAdmin implements AutoCloseable {
     private final ManagedChannel connection;
     private final Channel channel;
 
-    RemoteAdmin(String endpoint) throws Failure {
-        this(endpoint, Access.PLAIN);
+    RemoteAdmin(String endpoint) throws CommandFailure {
+        this(endpoint, ConnectionOptions.PLAIN);
     }
 
-    RemoteAdmin(String endpoint, Access access) throws Failure {
-        this.endpoint = Addresses.endpoint(endpoint);
+    RemoteAdmin(String endpoint, ConnectionOptions access) throws CommandFailure {
+        this.endpoint = MemberAddresses.endpoint(endpoint);
         var credentials = access.credentials(endpoint.startsWith("https://"));
         this.connection = Grpc.newChannelBuilder(this.endpoint, credentials).build();
         try {
             var identity = access.identity(connection, this.endpoint);
             this.channel = ClientInterceptors.intercept(connection, identity);
-        } catch (Failure e) {
+        } catch (CommandFailure e) {
             connection.shutdownNow();
             throw e;
         }
     }
 
-    MembersResponse members() throws Failure {
+    MembersResponse members() throws CommandFailure {
         return members(1);
     }
 
@@ -116,7 +116,7 @@ final class RemoteAdmin implements AutoCloseable {
 
     /// A node that is there but busy is asked again, and so is one whose connection has broken
     /// since it answered. One that never was there is no use waiting for.
-    private MembersResponse members(int attemptsMax) throws Failure {
+    private MembersResponse members(int attemptsMax) throws CommandFailure {
         for (int attempt = 1; true; attempt++) {
             try {
                 var answer = stub(ANSWER_SECONDS_MAX).members(MembersRequest.getDefaultInstance());
@@ -136,13 +136,13 @@ final class RemoteAdmin implements AutoCloseable {
         }
     }
 
-    long group() throws Failure {
+    long group() throws CommandFailure {
         return members(ATTEMPTS_MAX).getClusterId();
     }
 
     /// The number under which a member was announced whose peer URL names `raftAddress`. A strict
     /// read: what was announced through another node a moment ago must be found.
-    OptionalLong announced(String raftAddress) throws Failure, InterruptedException {
+    OptionalLong announced(String raftAddress) throws CommandFailure, InterruptedException {
         var request = MemberListRequest.newBuilder().setLinearizable(true).build();
         var list = whenItPasses(() -> cluster().memberList(request));
         return list.getMembersList().stream()
@@ -154,10 +154,10 @@ final class RemoteAdmin implements AutoCloseable {
 
     /// The group would refuse a second member with the same address, but only after this one has
     /// begun.
-    void requireUnused(String raftAddress) throws Failure {
+    void requireUnused(String raftAddress) throws CommandFailure {
         for (var member : members(ATTEMPTS_MAX).getMembersList()) {
             if (!member.getPending() && member.getRaftAddress().equals(raftAddress)) {
-                throw new Failure(
+                throw new CommandFailure(
                         "%s is the address of the member %s, whose data are not here: remove it first, by etcdctl --endpoints=%s member remove %s"
                                 .formatted(
                                         raftAddress,
@@ -177,7 +177,7 @@ final class RemoteAdmin implements AutoCloseable {
     }
 
     /// Asks again while there is no leader.
-    private <T> T whenItPasses(Asking<T> asking) throws Failure, InterruptedException {
+    private <T> T whenItPasses(Asking<T> asking) throws CommandFailure, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
         while (true) {
             try {
@@ -189,7 +189,7 @@ final class RemoteAdmin implements AutoCloseable {
     }
 
     private void waitOrFail(StatusRuntimeException e, long deadline)
-            throws Failure, InterruptedException {
+            throws CommandFailure, InterruptedException {
         if (!PASSING.contains(e.getStatus().getCode()) || System.nanoTime() - deadline > 0) {
             throw failure(e);
         }
@@ -202,18 +202,18 @@ final class RemoteAdmin implements AutoCloseable {
     }
 
     /// Makes `add` a voter. Repeatable: a member that is there already is left alone.
-    void add(Member add) throws Failure, InterruptedException {
+    void add(Member add) throws CommandFailure, InterruptedException {
         add(add, () -> true);
     }
 
     /// @param isWorthIt throws what keeps it from becoming one; asked before each attempt
-    void add(Member add, Condition isWorthIt) throws Failure, InterruptedException {
+    void add(Member add, Condition isWorthIt) throws CommandFailure, InterruptedException {
         var request = ChangeMembersRequest.newBuilder().setAdd(newMember(add)).build();
         change(request, () -> isWorthIt.holds() && !has(add.id().number()), ADD_SECONDS_MAX);
     }
 
     /// Removes whoever takes part under this name, also what earlier attempts have left.
-    void remove(String name) throws Failure, InterruptedException {
+    void remove(String name) throws CommandFailure, InterruptedException {
         var request = ChangeMembersRequest.newBuilder().setRemove(name).build();
         while (has(name)) {
             change(request, () -> has(name), CHANGE_SECONDS_MAX);
@@ -221,11 +221,11 @@ final class RemoteAdmin implements AutoCloseable {
     }
 
     interface Condition {
-        boolean holds() throws Failure;
+        boolean holds() throws CommandFailure;
     }
 
     private void change(ChangeMembersRequest request, Condition isDue, long secondsMax)
-            throws Failure, InterruptedException {
+            throws CommandFailure, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(secondsMax);
         while (isDue.holds()) {
             try {
@@ -240,14 +240,14 @@ final class RemoteAdmin implements AutoCloseable {
     }
 
     /// Names of the members that take part.
-    Set<String> names() throws Failure {
+    Set<String> names() throws CommandFailure {
         return members(ATTEMPTS_MAX).getMembersList().stream()
                 .filter(m -> !m.getPending())
                 .map(MemberStatus::getName)
                 .collect(Collectors.toSet());
     }
 
-    private boolean has(String name) throws Failure {
+    private boolean has(String name) throws CommandFailure {
         return names().contains(name);
     }
 
@@ -255,12 +255,12 @@ final class RemoteAdmin implements AutoCloseable {
     boolean knows(MemberId member) {
         try {
             return has(member.number());
-        } catch (Failure e) {
+        } catch (CommandFailure e) {
             return false;
         }
     }
 
-    private boolean has(long number) throws Failure {
+    private boolean has(long number) throws CommandFailure {
         return members(ATTEMPTS_MAX).getMembersList().stream()
                 .filter(m -> !m.getPending())
                 .mapToLong(MemberStatus::getId)
@@ -287,8 +287,8 @@ final class RemoteAdmin implements AutoCloseable {
         return AdminGrpc.newBlockingStub(channel).withDeadlineAfter(seconds, TimeUnit.SECONDS);
     }
 
-    private Failure failure(StatusRuntimeException e) {
-        return new Failure(NoAnswer.of(endpoint, e));
+    private CommandFailure failure(StatusRuntimeException e) {
+        return new CommandFailure(ConnectionErrors.of(endpoint, e));
     }
 
     /// Takes what a backup consists of.
@@ -297,7 +297,7 @@ final class RemoteAdmin implements AutoCloseable {
     }
 
     /// However long it takes.
-    void backup(Bytes bytes) throws Failure, IOException {
+    void backup(Bytes bytes) throws CommandFailure, IOException {
         try {
             var answers = BackupService.ask(channel);
             while (answers.hasNext()) {

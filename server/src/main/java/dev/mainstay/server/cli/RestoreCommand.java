@@ -1,9 +1,9 @@
 package dev.mainstay.server.cli;
 
-import dev.mainstay.server.backup.AnyBackup;
+import dev.mainstay.server.backup.BackupSource;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,39 +74,45 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call()
-            throws Failure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var asked = target == null ? new Target() : target;
         if (asked.directory != null) {
             var folder = new ClusterFolder(asked.directory.toAbsolutePath().normalize());
-            return new Cluster(folder, starter, Launch.ofThisProcess())
-                    .start(new Cluster.Wish(nodes, basePort, Map.of(), file));
+            return new LocalCluster(folder, starter, LaunchCommand.ofThisProcess())
+                    .start(new LocalCluster.Wish(nodes, basePort, Map.of(), file));
         }
         if (asked.config != null) {
             restore(asked.config);
             return 0;
         }
         assert asked.isChecking : "one of the three is always given";
-        Cli.print("%s is whole: %s".formatted(file, AnyBackup.check(file)));
+        Cli.print("%s is whole: %s".formatted(file, BackupSource.check(file)));
         return 0;
     }
 
-    private void restore(Path configFile) throws Failure, BadConfig, StartRefused, IOException {
+    private void restore(Path configFile)
+            throws CommandFailure, BadConfig, StartRefused, IOException {
         var config = ConfigLoader.load(configFile);
         try (var _ = DirectoryLock.take(config.directory())) {
             if (!ServerCommand.isNew(config)) {
-                throw new Failure(config.directory() + " is not empty: a backup needs a new one");
+                throw new CommandFailure(
+                        config.directory() + " is not empty: a backup needs a new one");
             }
 
             ServerCommand.closeToOthers(config);
-            var self = Addresses.newMember(config);
-            long group = config.group() == 0 ? Addresses.newNumber() : config.group();
+            var self = MemberAddresses.newMember(config);
+            long group = config.group() == 0 ? MemberAddresses.newNumber() : config.group();
             starter.restore(
-                    file, config.directory(), new Bootstrap(group, self.id(), List.of(self)));
+                    file,
+                    config.directory(),
+                    new BootstrapOptions(group, self.id(), List.of(self)));
             if (OwnCertificates.found(config, isEncrypted)) {
                 Cli.print(
                         "A backup holds no private keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"
                                 .formatted(
-                                        Authority.open(config.directory()).files().memberCa(),
+                                        CertificateAuthority.open(config.directory())
+                                                .files()
+                                                .memberCa(),
                                         configFile));
             }
         }

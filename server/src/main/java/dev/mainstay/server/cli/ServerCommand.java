@@ -6,7 +6,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
 import dev.mainstay.server.config.NodeConfig;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.telemetry.Journal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,8 +37,8 @@ final class ServerCommand implements Callable<Integer> {
                     DirectoryLock.FILE,
                     "bootstrap.new",
                     "lost+found",
-                    Authority.FOLDER,
-                    Authority.FOLDER + ".new");
+                    CertificateAuthority.FOLDER,
+                    CertificateAuthority.FOLDER + ".new");
 
     private final NodeStarter starter;
 
@@ -83,18 +83,19 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws Failure, BadConfig, IOException, InterruptedException {
+    public Integer call() throws CommandFailure, BadConfig, IOException, InterruptedException {
         if (isPrinting) {
             return new SettingsCommand().call();
         }
         if (file == null || (isFirst && join != null)) {
-            throw new Failure("server needs --config FILE, and at most one of --init and --join");
+            throw new CommandFailure(
+                    "server needs --config FILE, and at most one of --init and --join");
         }
         if ((token != null && join == null) || (isEncrypted && !isFirst)) {
-            throw new Failure("--token belongs to --join, and --tls to --init");
+            throw new CommandFailure("--token belongs to --join, and --tls to --init");
         }
         var told = ConfigLoader.load(file);
-        Ports.check(told);
+        PortCheck.check(told);
         Journal.open();
         try (var _ = DirectoryLock.take(told.directory())) {
             closeToOthers(told);
@@ -114,19 +115,19 @@ final class ServerCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void run(NodeConfig config) throws Failure, IOException, InterruptedException {
+    private void run(NodeConfig config) throws CommandFailure, IOException, InterruptedException {
         // Left in whatever starts the node at boot, it would make a second cluster on the day when
         // the volume is not mounted.
         if (isFirst && Identity.groupOf(config.directory()).isPresent()) {
-            throw new Failure(
+            throw new CommandFailure(
                     config.directory() + " has its data already: --init is for the first start");
         }
         if (isFirst && isNew(config)) {
             NewCluster.requireDoors(config);
-            var self = Addresses.newMember(config);
+            var self = MemberAddresses.newMember(config);
             starter.permit(
                     config.directory(),
-                    new Bootstrap(Addresses.newNumber(), self.id(), List.of(self)));
+                    new BootstrapOptions(MemberAddresses.newNumber(), self.id(), List.of(self)));
         }
         start(config);
     }
@@ -134,29 +135,32 @@ final class ServerCommand implements Callable<Integer> {
     /// The order matters: the others count on a member's log from the moment they add it, so it
     /// must be listening by then.
     private void runJoining(NodeConfig config, String endpoint)
-            throws Failure, IOException, InterruptedException {
-        try (var remote = new RemoteAdmin(endpoint, Access.of(config.security(), user))) {
+            throws CommandFailure, IOException, InterruptedException {
+        try (var remote =
+                new RemoteAdmin(endpoint, ConnectionOptions.of(config.security(), user))) {
             if (isNew(config)) {
                 requireReachable(config, remote);
-                remote.requireUnused(Addresses.newMember(config).raftAddress());
+                remote.requireUnused(MemberAddresses.newMember(config).raftAddress());
                 var self = joining(config, remote);
-                starter.permit(config.directory(), new Bootstrap(remote.group(), self, List.of()));
+                starter.permit(
+                        config.directory(), new BootstrapOptions(remote.group(), self, List.of()));
             } else {
                 requireSameGroup(config, remote);
             }
-            var self = Addresses.member(start(config), config);
+            var self = MemberAddresses.member(start(config), config);
             try {
                 remote.add(self);
-            } catch (Failure e) {
+            } catch (CommandFailure e) {
                 awaitAdded(config, self, e);
             }
         }
     }
 
-    static void requireReachable(NodeConfig config, RemoteAdmin remote) throws Failure {
-        var self = Addresses.newMember(config);
-        if (Addresses.isLoopback(self.raftAddress()) && !Addresses.isLoopback(remote.toString())) {
-            throw new Failure(
+    static void requireReachable(NodeConfig config, RemoteAdmin remote) throws CommandFailure {
+        var self = MemberAddresses.newMember(config);
+        if (MemberAddresses.isLoopback(self.raftAddress())
+                && !MemberAddresses.isLoopback(remote.toString())) {
+            throw new CommandFailure(
                     "the others would look for this node at %s, on their own hosts: set advertise.host"
                             .formatted(self.raftAddress()));
         }
@@ -164,24 +168,25 @@ final class ServerCommand implements Callable<Integer> {
 
     /// As far as the other node answers: a member may start before it.
     static void requireSameGroup(NodeConfig config, RemoteAdmin remote)
-            throws Failure, IOException {
+            throws CommandFailure, IOException {
         var own = Identity.groupOf(config.directory());
         if (own.isEmpty()) {
             return;
         }
         var there = remote.groupNow();
         if (there.isPresent() && there.getAsLong() != own.getAsLong()) {
-            throw new Failure(
+            throw new CommandFailure(
                     "%s belongs to another cluster than %s: a new member starts in an empty directory"
                             .formatted(config.directory(), remote));
         }
     }
 
     /// The node that was asked may be gone before it answers: then this one's own word counts.
-    private static void awaitAdded(NodeConfig config, Member self, Failure why)
-            throws Failure, InterruptedException {
+    private static void awaitAdded(NodeConfig config, Member self, CommandFailure why)
+            throws CommandFailure, InterruptedException {
         long deadline = System.nanoTime() + ADDED_MAX.toNanos();
-        try (var own = new RemoteAdmin(self.grpcAddress(), Access.inside(config.directory()))) {
+        try (var own =
+                new RemoteAdmin(self.grpcAddress(), ConnectionOptions.inside(config.directory()))) {
             while (!own.knows(self.id())) {
                 if (System.nanoTime() - deadline > 0) {
                     throw why;
@@ -193,8 +198,8 @@ final class ServerCommand implements Callable<Integer> {
 
     /// The id that waits for a node with this Raft address (etcd's MemberAdd), or a new one.
     static MemberId joining(NodeConfig config, RemoteAdmin remote)
-            throws Failure, InterruptedException {
-        var self = Addresses.newMember(config);
+            throws CommandFailure, InterruptedException {
+        var self = MemberAddresses.newMember(config);
         var announced = remote.announced(self.raftAddress());
         if (announced.isPresent()) {
             return new MemberId(config.name(), announced.getAsLong());

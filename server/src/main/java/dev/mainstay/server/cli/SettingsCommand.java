@@ -1,7 +1,7 @@
 package dev.mainstay.server.cli;
 
-import dev.mainstay.server.config.Setting;
-import dev.mainstay.server.config.Settings;
+import dev.mainstay.server.config.NodeSetting;
+import dev.mainstay.server.config.NodeSettings;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,7 +18,7 @@ final class SettingsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        for (var setting : Settings.all().values()) {
+        for (var setting : NodeSettings.all().values()) {
             Cli.print(asFile ? line(setting) : row(setting));
         }
         if (!asFile) {
@@ -27,7 +27,7 @@ final class SettingsCommand implements Callable<Integer> {
         return 0;
     }
 
-    static String row(Setting setting) {
+    static String row(NodeSetting setting) {
         return "%-29s %-8s  default: %s%n    %s%n    range: %s"
                 .formatted(
                         setting.key(),
@@ -37,7 +37,7 @@ final class SettingsCommand implements Callable<Integer> {
                         setting.range());
     }
 
-    private static String line(Setting setting) {
+    private static String line(NodeSetting setting) {
         var standard = setting.standard();
         return "# %s%n# %s, %s%n%s = %s%n"
                 .formatted(

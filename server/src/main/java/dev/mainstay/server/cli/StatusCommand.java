@@ -35,7 +35,7 @@ final class StatusCommand implements Callable<Integer> {
     /// The cluster serves, but somebody must look at it. Exit code 2 is a mistyped command.
     static final int DEGRADED = 3;
 
-    @Mixin private Access access = new Access();
+    @Mixin private ConnectionOptions access = new ConnectionOptions();
 
     private static final String NO_MAJORITY =
             "No majority of the members answers, so nothing can be written. Start the others. If"
@@ -46,10 +46,10 @@ final class StatusCommand implements Callable<Integer> {
     private record Answer(MembersResponse members, List<String> nearlyFull) {}
 
     @Override
-    public Integer call() throws Failure, BadConfig {
+    public Integer call() throws CommandFailure, BadConfig {
         var answer = ask();
         var response = answer.members;
-        var table = new Table("NAME", "ROLE", "TERM", "APPLIED", "LAG", "ADDRESSES");
+        var table = new TextTable("NAME", "ROLE", "TERM", "APPLIED", "LAG", "ADDRESSES");
         for (var member : response.getMembersList()) {
             addRow(table, member);
         }
@@ -81,20 +81,20 @@ final class StatusCommand implements Callable<Integer> {
         return response.getLeader().isEmpty() && down * 2 >= all;
     }
 
-    private Answer ask() throws Failure, BadConfig {
+    private Answer ask() throws CommandFailure, BadConfig {
         var failures = new ArrayList<String>();
         for (var endpoint : access.endpoints(endpoints)) {
             try (var remote = new RemoteAdmin(endpoint, access)) {
                 var members = remote.members();
                 return new Answer(members, remote.nearlyFull(members));
-            } catch (Failure e) {
+            } catch (CommandFailure e) {
                 failures.add(e.getMessage());
             }
         }
-        throw new Failure("no node answers: " + String.join("; ", failures));
+        throw new CommandFailure("no node answers: " + String.join("; ", failures));
     }
 
-    private static void addRow(Table table, MemberStatus member) {
+    private static void addRow(TextTable table, MemberStatus member) {
         var addresses =
                 "grpc=%s raft=%s http=%s"
                         .formatted(

@@ -2,7 +2,7 @@ package dev.mainstay.server.cli;
 
 import dev.mainstay.server.config.BadConfig;
 import dev.mainstay.server.config.ConfigLoader;
-import dev.mainstay.server.security.Authority;
+import dev.mainstay.server.security.CertificateAuthority;
 import dev.mainstay.server.security.JoinToken;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,10 +42,10 @@ final class TokenCommand implements Callable<Integer> {
     private boolean isRotating;
 
     @Override
-    public Integer call() throws Failure, BadConfig, IOException {
+    public Integer call() throws CommandFailure, BadConfig, IOException {
         if (isRotating) {
             var _ = authority(file);
-            var _ = Authority.found(ConfigLoader.load(file).directory());
+            var _ = CertificateAuthority.found(ConfigLoader.load(file).directory());
         } else if (isNew) {
             OwnCertificates.found(ConfigLoader.load(file), true);
         }
@@ -53,16 +53,16 @@ final class TokenCommand implements Callable<Integer> {
         return 0;
     }
 
-    static Authority authority(Path file) throws Failure, BadConfig, IOException {
+    static CertificateAuthority authority(Path file) throws CommandFailure, BadConfig, IOException {
         var directory = ConfigLoader.load(file).directory();
-        if (!Authority.isIn(directory)) {
-            throw new Failure(
+        if (!CertificateAuthority.isIn(directory)) {
+            throw new CommandFailure(
                     "%s has no authority of its own: its node is still starting for the first time (try again), has certificates from elsewhere, or has none"
                             .formatted(directory));
         }
-        var authority = Authority.open(directory);
+        var authority = CertificateAuthority.open(directory);
         if (!authority.hasKeys()) {
-            throw new Failure(
+            throw new CommandFailure(
                     "%s has no keys of the cluster's authority yet: run this on another member. If no member has them: mainstay token --new"
                             .formatted(directory));
         }

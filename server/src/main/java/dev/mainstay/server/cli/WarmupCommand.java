@@ -38,7 +38,7 @@ final class WarmupCommand implements Callable<Integer> {
 
     @Override
     public Integer call()
-            throws Failure, BadConfig, StartRefused, IOException, InterruptedException {
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         Journal.open();
         var configs = new ArrayList<NodeConfig>();
         for (int node = 0; node < NODES; node++) {
@@ -51,7 +51,7 @@ final class WarmupCommand implements Callable<Integer> {
         var endpoints =
                 configs.stream()
                         .map(NodeConfig::advertise)
-                        .map(at -> Addresses.join(at.host(), at.grpcPort()))
+                        .map(at -> MemberAddresses.join(at.host(), at.grpcPort()))
                         .toList();
         long calls = new WarmupLoad(endpoints).run(LOAD);
         for (var config : configs) {
@@ -62,22 +62,23 @@ final class WarmupCommand implements Callable<Integer> {
 
     private void start(List<NodeConfig> configs)
             throws StartRefused, IOException, InterruptedException {
-        var members = configs.stream().map(Addresses::newMember).toList();
-        long group = Addresses.newNumber();
+        var members = configs.stream().map(MemberAddresses::newMember).toList();
+        long group = MemberAddresses.newNumber();
         for (int node = 0; node < NODES; node++) {
             var config = configs.get(node);
             Files.createDirectories(config.directory());
             starter.permit(
-                    config.directory(), new Bootstrap(group, members.get(node).id(), members));
+                    config.directory(),
+                    new BootstrapOptions(group, members.get(node).id(), members));
             starter.start(config);
         }
     }
 
-    private static void awaitReady(NodeConfig config) throws Failure, InterruptedException {
+    private static void awaitReady(NodeConfig config) throws CommandFailure, InterruptedException {
         long begin = System.nanoTime();
         while (NodeReport.ask(config).filter(NodeReport::isReady).isEmpty()) {
             if (System.nanoTime() - begin > READY.toNanos()) {
-                throw new Failure("the node is not ready after " + READY.toSeconds() + " s");
+                throw new CommandFailure("the node is not ready after " + READY.toSeconds() + " s");
             }
             Thread.sleep(Duration.ofMillis(25));
         }

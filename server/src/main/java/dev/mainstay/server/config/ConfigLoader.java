@@ -66,7 +66,7 @@ public final class ConfigLoader {
             var key = String.join(".", ConfigUtil.splitPath(entry.getKey()));
             known(key, " (" + entry.getValue().origin().description() + ")");
         }
-        for (var setting : Settings.all().values()) {
+        for (var setting : NodeSettings.all().values()) {
             read(setting);
         }
         var listen = listen();
@@ -84,7 +84,7 @@ public final class ConfigLoader {
                 has("node.group") ? HexFormat.fromHexDigitsToLong(text("node.group")) : 0);
     }
 
-    private void read(Setting setting) throws BadConfig {
+    private void read(NodeSetting setting) throws BadConfig {
         var key = setting.key();
         if (config.hasPath(key)) {
             values.put(key, setting.kind().read(config, key));
@@ -182,15 +182,16 @@ public final class ConfigLoader {
         return has(key) ? folder.resolve(text(key)).normalize() : null;
     }
 
-    private static Setting known(String key, String place) throws BadConfig {
-        var setting = Settings.all().get(key);
+    private static NodeSetting known(String key, String place) throws BadConfig {
+        var setting = NodeSettings.all().get(key);
         if (setting == null) {
             throw new BadConfig(
                     "unknown setting %s%s; did you mean %s?"
                             .formatted(
                                     key,
                                     place,
-                                    Spelling.nearest(key, Settings.all().keySet()).orElseThrow()));
+                                    EditDistance.nearest(key, NodeSettings.all().keySet())
+                                            .orElseThrow()));
         }
         return setting;
     }

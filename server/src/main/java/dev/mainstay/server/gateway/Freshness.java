@@ -1,6 +1,6 @@
 package dev.mainstay.server.gateway;
 
-import dev.mainstay.consensus.Pulse;
+import dev.mainstay.consensus.IdleAwareTimer;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.server.group.AppliedIndex;
 import java.time.Duration;
@@ -15,14 +15,14 @@ import java.util.function.Consumer;
 ///
 /// A proof costs a round over the members, so it is renewed every interval only for a while after
 /// somebody wanted it. Otherwise [#renew] alone does, and a bounded read that finds the proof too
-/// old makes one of its own ([Reads#whenFresh]). Any thread.
+/// old makes one of its own ([ReadBarriers#whenFresh]). Any thread.
 final class Freshness {
 
     private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Consumer<Consumer<ReadIndex>> readIndex;
     private final AppliedIndex applied;
-    private final Pulse pulse;
+    private final IdleAwareTimer pulse;
     private final AtomicBoolean isAsking = new AtomicBoolean();
 
     /// The latest moment of which that was proven; [Long#MIN_VALUE] for never.
@@ -38,7 +38,7 @@ final class Freshness {
             Duration interval) {
         this.readIndex = readIndex;
         this.applied = applied;
-        this.pulse = new Pulse(timer, interval.toMillis(), this::renewWhileWanted);
+        this.pulse = new IdleAwareTimer(timer, interval.toMillis(), this::renewWhileWanted);
     }
 
     /// Somebody reads by it.

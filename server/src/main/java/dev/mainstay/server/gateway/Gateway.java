@@ -1,9 +1,9 @@
 package dev.mainstay.server.gateway;
 
+import dev.mainstay.consensus.LeadershipOffer;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.consensus.Offer;
 import dev.mainstay.consensus.RecentTimes;
-import dev.mainstay.consensus.Standing;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.TxnId;
@@ -57,7 +57,7 @@ public interface Gateway {
     Feed feed();
 
     /// How this node's member stands; as fresh as this member's own knowledge.
-    Standing standing();
+    MemberStatus standing();
 
     /// See [dev.mainstay.consensus.ReplicatedLog#leadingTerm].
     default long leadingTerm() {
@@ -71,8 +71,8 @@ public interface Gateway {
     }
 
     /// See [dev.mainstay.consensus.ReplicatedLog#offer].
-    default Offer offer() {
-        return Offer.NONE;
+    default LeadershipOffer offer() {
+        return LeadershipOffer.NONE;
     }
 
     Membership membership();
@@ -94,7 +94,7 @@ public interface Gateway {
     /// Whether writes are refused on this node because its disk is nearly full.
     boolean isDiskFull();
 
-    /// Whether this node has started and still lacks what the others had then; see [Arrival].
+    /// Whether this node has started and still lacks what the others had then; see [CatchUpCheck].
     default boolean isStarting() {
         return false;
     }

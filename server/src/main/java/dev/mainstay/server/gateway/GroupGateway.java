@@ -1,17 +1,17 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.Footprint;
+import dev.mainstay.consensus.IdleAwareTimer;
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.LogListener;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
-import dev.mainstay.consensus.Offer;
-import dev.mainstay.consensus.Pulse;
 import dev.mainstay.consensus.RecentTimes;
 import dev.mainstay.consensus.ReplicatedLog;
-import dev.mainstay.consensus.Standing;
-import dev.mainstay.server.group.Awaited;
+import dev.mainstay.server.group.AwaitedTransactions;
 import dev.mainstay.server.group.GroupStateMachine;
 import dev.mainstay.statemachine.LeaseListener;
 import dev.mainstay.statemachine.Store;
@@ -68,23 +68,23 @@ public final class GroupGateway implements Gateway {
             ReplicatedLog log,
             GroupStateMachine machine,
             Feed feed,
-            Remote remote,
+            PeerCalls remote,
             BooleanSupplier isDiskFull) {}
 
     private record Parts(
             Dependencies dependencies,
             GroupLeases leases,
             GroupMembers members,
-            Reads reads,
-            Arrival arrival) {}
+            ReadBarriers reads,
+            CatchUpCheck arrival) {}
 
     private final Settings settings;
     private final Threads threads;
-    private final Calls calls;
+    private final PendingCommands calls;
     private final Leadership leadership = new Leadership();
     private final TxnIds ids = new TxnIds();
     private final LeaseClock clock = new LeaseClock();
-    private final Timetable timetable;
+    private final GatewayScheduler timetable;
     private final LogListener listener;
 
     /// Volatile: set once by [#start], before any front door opens.
@@ -97,14 +97,14 @@ public final class GroupGateway implements Gateway {
     public GroupGateway(Settings settings, Threads threads, Consumer<String> fatal) {
         this.settings = settings;
         this.threads = threads;
-        timetable = new Timetable(threads, fatal);
-        calls = new Calls(threads.eventLoop, new CallsWatch());
+        timetable = new GatewayScheduler(threads, fatal);
+        calls = new PendingCommands(threads.eventLoop, new CallsWatch());
         listener =
                 new GroupListener(
                         leadership, calls, clock, timetable, () -> parts().dependencies, fatal);
     }
 
-    public Awaited awaited() {
+    public AwaitedTransactions awaited() {
         return calls;
     }
 
@@ -142,9 +142,11 @@ public final class GroupGateway implements Gateway {
                         dependencies.machine.appliedIndex(),
                         threads.timer,
                         settings.freshness);
-        var reads = new Reads(log, dependencies.machine, freshness, threads, timetable::isStopping);
+        var reads =
+                new ReadBarriers(
+                        log, dependencies.machine, freshness, threads, timetable::isStopping);
         var arrival =
-                new Arrival(
+                new CatchUpCheck(
                         this::standing,
                         this::membership,
                         () -> stalenessMillis() >= 0,
@@ -154,7 +156,7 @@ public final class GroupGateway implements Gateway {
         leadership.leaderIs(log.standing().leader());
         calls.routeBy(new LogOrLeader(log.standing().self(), log, leadership, dependencies.remote));
         var floors =
-                new Floors(
+                new Retention(
                         settings.kept,
                         dependencies.machine::store,
                         dependencies.machine.firstMicros(),
@@ -171,7 +173,8 @@ public final class GroupGateway implements Gateway {
     private void expire(GroupLeases leases) {
         if (isDiskFull()) {
             timetable.whenFree(() ->
-                    leases.expire(ids, this::since, lease -> Footprints.ofExpiry(store(), lease)));
+                    leases.expire(
+                            ids, this::since, lease -> CommandFootprints.ofExpiry(store(), lease)));
         } else {
             leases.expire(ids, this::since, _ -> Footprint.DELETES);
         }
@@ -185,12 +188,12 @@ public final class GroupGateway implements Gateway {
     }
 
     /// Timers that sleep while no command waits.
-    private final class CallsWatch implements Calls.Watch {
+    private final class CallsWatch implements PendingCommands.Watch {
 
-        private final Pulse retries =
+        private final IdleAwareTimer retries =
                 timetable.pulse(
                         RETRY_MILLIS, GroupGateway.this::retryCalls, () -> calls.hasParked());
-        private final Pulse deadlines =
+        private final IdleAwareTimer deadlines =
                 timetable.pulse(
                         EXPIRE_CALLS_MILLIS,
                         () -> calls.expire(System.nanoTime()),
@@ -207,7 +210,7 @@ public final class GroupGateway implements Gateway {
         }
     }
 
-    private void look(Floors floors) {
+    private void look(Retention floors) {
         floors.look(leadership.isLeading(), System.currentTimeMillis() * 1_000);
     }
 
@@ -332,12 +335,12 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
-    public Offer offer() {
+    public LeadershipOffer offer() {
         return parts().dependencies.log.offer();
     }
 
     @Override
-    public Standing standing() {
+    public MemberStatus standing() {
         return parts().dependencies.log.standing();
     }
 
@@ -442,11 +445,11 @@ public final class GroupGateway implements Gateway {
 
     /// A command goes into the own log if this member leads, else to the leader.
     private record LogOrLeader(
-            MemberId self, ReplicatedLog log, Leadership leadership, Remote remote)
-            implements Calls.Route {
+            MemberId self, ReplicatedLog log, Leadership leadership, PeerCalls remote)
+            implements PendingCommands.Route {
 
         @Override
-        public boolean send(Call call, int attempt) {
+        public boolean send(PendingCommand call, int attempt) {
             if (leadership.isLeading()) {
                 call.propose(log, attempt);
                 return true;

@@ -1,7 +1,7 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.Footprint;
-import dev.mainstay.consensus.Lost;
+import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.server.gateway.LeaseClock.Reading;
@@ -26,7 +26,7 @@ public final class GroupLeases implements Leases {
     private final ReplicatedLog log;
     private final AppliedIndex applied;
     private final Leadership leadership;
-    private final Remote remote;
+    private final PeerCalls remote;
     private final Timers timers;
 
     /// What these need of the node to wait and to answer.
@@ -37,7 +37,7 @@ public final class GroupLeases implements Leases {
             ReplicatedLog log,
             AppliedIndex applied,
             Leadership leadership,
-            Remote remote,
+            PeerCalls remote,
             Timers timers) {
         this.clock = clock;
         this.log = log;
@@ -154,7 +154,7 @@ public final class GroupLeases implements Leases {
                     lost -> {
                         // It is neither proposed again under this id nor forwarded. If nobody knows
                         // what became of it, the term is over, and this clock with it.
-                        if (lost instanceof Lost.Refused) {
+                        if (lost instanceof ProposalFailure.Refused) {
                             clock.expiryRefused(due.term(), lease);
                         }
                     });

@@ -19,9 +19,9 @@ final class GroupListener implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupListener.class);
 
     private final Leadership leadership;
-    private final Calls calls;
+    private final PendingCommands calls;
     private final LeaseClock clock;
-    private final Timetable timetable;
+    private final GatewayScheduler timetable;
     private final Supplier<GroupGateway.Dependencies> node;
     private final Consumer<String> fatal;
 
@@ -29,9 +29,9 @@ final class GroupListener implements LogListener {
     /// @param fatal ends the process with this as its last line
     GroupListener(
             Leadership leadership,
-            Calls calls,
+            PendingCommands calls,
             LeaseClock clock,
-            Timetable timetable,
+            GatewayScheduler timetable,
             Supplier<GroupGateway.Dependencies> node,
             Consumer<String> fatal) {
         this.leadership = leadership;

@@ -1,15 +1,15 @@
 package dev.mainstay.server.gateway;
 
-import dev.mainstay.consensus.Feeder;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.ReplicatedLog;
-import dev.mainstay.consensus.Standing;
-import dev.mainstay.server.gateway.Remote.Report;
+import dev.mainstay.consensus.ReplicationThread;
+import dev.mainstay.server.gateway.PeerCalls.Report;
 import dev.mainstay.statemachine.Store;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The group's members: the voters and replicas as the log has them, and announced ones
-/// ([Announcements]).
+/// ([MemberAnnouncements]).
 public final class GroupMembers implements Members {
 
     private static final String DOWN = "down";
@@ -46,8 +46,8 @@ public final class GroupMembers implements Members {
 
     private final ReplicatedLog log;
     private final Leadership leadership;
-    private final Remote remote;
-    private final Announcements announcements;
+    private final PeerCalls remote;
+    private final MemberAnnouncements announcements;
     private final Self self;
     private final SecureRandom random = new SecureRandom();
 
@@ -56,14 +56,14 @@ public final class GroupMembers implements Members {
     GroupMembers(
             ReplicatedLog log,
             Leadership leadership,
-            Remote remote,
+            PeerCalls remote,
             Supplier<Store> store,
-            Announcements.Settings settings,
+            MemberAnnouncements.Settings settings,
             Self self) {
         this.log = log;
         this.leadership = leadership;
         this.remote = remote;
-        this.announcements = new Announcements(store, settings);
+        this.announcements = new MemberAnnouncements(store, settings);
         this.self = self;
     }
 
@@ -158,7 +158,7 @@ public final class GroupMembers implements Members {
         return own(log.standing());
     }
 
-    private Report own(Standing standing) {
+    private Report own(MemberStatus standing) {
         return new Report(
                 standing.role().name().toLowerCase(Locale.ROOT),
                 standing.term(),
@@ -169,7 +169,7 @@ public final class GroupMembers implements Members {
     }
 
     @Override
-    public @Nullable Feeder feeder(MemberId member) {
+    public @Nullable ReplicationThread feeder(MemberId member) {
         return log.feeder(member);
     }
 

@@ -1,9 +1,9 @@
 package dev.mainstay.server.gateway;
 
-import dev.mainstay.consensus.Feeder;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.ReplicationThread;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ public interface Members {
     List<MemberReport> ask(Duration timeout) throws InterruptedException;
 
     /// What sends this node's log to `member`; null if this node does not lead.
-    default @Nullable Feeder feeder(MemberId member) {
+    default @Nullable ReplicationThread feeder(MemberId member) {
         return null;
     }
 

@@ -1,7 +1,7 @@
 package dev.mainstay.server.gateway;
 
 import dev.mainstay.consensus.LogIndex;
-import dev.mainstay.consensus.Lost;
+import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.statemachine.command.Result;
 
 /// What became of a command: exactly the things a client can be told.
@@ -11,5 +11,5 @@ public sealed interface Outcome {
     record Applied(long term, LogIndex index, Result result) implements Outcome {}
 
     /// This member did not see it applied.
-    record NotApplied(Lost why) implements Outcome {}
+    record NotApplied(ProposalFailure why) implements Outcome {}
 }

@@ -36,7 +36,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     private final StoreDirectory directory;
     private final StoreOpener opener;
     private final AppliedIndex applied;
-    private final Awaited awaited;
+    private final AwaitedTransactions awaited;
     private final Consumer<Runnable> later;
     private final LogHolds holds;
     private final long firstMicros;
@@ -60,7 +60,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     public GroupStateMachine(
             StoreDirectory directory,
             StoreOpener opener,
-            Awaited awaited,
+            AwaitedTransactions awaited,
             Consumer<Runnable> later,
             LogHolds holds) {
         this.later = later;

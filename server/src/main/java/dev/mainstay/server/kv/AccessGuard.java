@@ -10,9 +10,9 @@ import dev.mainstay.server.kv.AccessRules.LeaseKeys;
 import dev.mainstay.server.kv.AccessRules.OnDisk;
 import dev.mainstay.server.kv.json.CallOrigin;
 import dev.mainstay.server.security.Audit;
-import dev.mainstay.server.security.Doorkeeper;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.Privilege;
-import dev.mainstay.server.security.SparingAudit;
+import dev.mainstay.server.security.ThrottledAudit;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -59,17 +59,17 @@ final class AccessGuard implements ServerInterceptor {
             Status.UNAUTHENTICATED.withDescription("only for members with a certificate");
 
     private final AdministratorCheck administrators;
-    private final AccountBook book;
+    private final AccountStore book;
     private final Gateway gateway;
-    private final Doorkeeper doorkeeper;
-    private final Headers headers;
-    private final SparingAudit audit = new SparingAudit();
+    private final Authenticators doorkeeper;
+    private final ResponseHeaders headers;
+    private final ThrottledAudit audit = new ThrottledAudit();
 
-    AccessGuard(AccountBook book, Gateway gateway, Doorkeeper doorkeeper) {
+    AccessGuard(AccountStore book, Gateway gateway, Authenticators doorkeeper) {
         this.doorkeeper = doorkeeper;
         this.book = book;
         this.gateway = gateway;
-        this.headers = new Headers(gateway);
+        this.headers = new ResponseHeaders(gateway);
         this.administrators = new AdministratorCheck(book, gateway, doorkeeper);
     }
 

@@ -153,14 +153,14 @@ record AccessRules(Accounts accounts, String user, LeaseKeys leases) {
             case ProclaimRequest proclaim -> lead(proclaim.getLeader());
             case ResignRequest resign -> lead(resign.getLeader());
             case LeaderRequest leader ->
-                    require(Permission.Type.READ, Recipes.contenders(leader.getName()));
+                    require(Permission.Type.READ, LockRecipes.contenders(leader.getName()));
             default -> throw refusal(user, request);
         }
     }
 
     private void contend(ByteString name) throws Rejection {
-        require(Permission.Type.READ, Recipes.contenders(name));
-        require(Permission.Type.WRITE, Recipes.contenders(name));
+        require(Permission.Type.READ, LockRecipes.contenders(name));
+        require(Permission.Type.WRITE, LockRecipes.contenders(name));
     }
 
     private void lead(LeaderKey leader) throws Rejection {

@@ -1,24 +1,24 @@
 package dev.mainstay.server.kv;
 
-import dev.mainstay.server.security.Doorkeeper;
-import dev.mainstay.server.security.Monitors;
+import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.MonitorAccess;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /// Lets users with the role `root` or `monitor` read figures, by a password or a token, once the
 /// [Accounts] are in use.
-final class AccountMonitors implements Monitors {
+final class AccountMonitors implements MonitorAccess {
 
     private static final String ROLE = "monitor";
     private static final String BASIC = "Basic ";
     private static final String BEARER = "Bearer ";
 
-    private final AccountBook book;
-    private final SignOns signOns;
-    private final Doorkeeper doorkeeper;
+    private final AccountStore book;
+    private final PasswordChecks signOns;
+    private final Authenticators doorkeeper;
 
-    AccountMonitors(AccountBook book, SignOns signOns, Doorkeeper doorkeeper) {
+    AccountMonitors(AccountStore book, PasswordChecks signOns, Authenticators doorkeeper) {
         this.book = book;
         this.signOns = signOns;
         this.doorkeeper = doorkeeper;
@@ -49,7 +49,7 @@ final class AccountMonitors implements Monitors {
                     authorization.startsWith(BEARER)
                             ? authorization.substring(BEARER.length())
                             : authorization;
-            return Tokens.user(accounts, token, System.currentTimeMillis());
+            return AuthTokens.user(accounts, token, System.currentTimeMillis());
         }
         var said =
                 new String(

@@ -6,7 +6,7 @@ import dev.mainstay.client.proto.ChangeMembersRequest;
 import dev.mainstay.client.proto.NewMember;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.kv.AccessRules.OnDisk;
-import dev.mainstay.server.security.Doorkeeper;
+import dev.mainstay.server.security.Authenticators;
 
 /// Decides who may make the calls that need [Privilege#ADMINISTRATOR]. It asks only this node's own
 /// state, so it needs no majority.
@@ -15,7 +15,7 @@ import dev.mainstay.server.security.Doorkeeper;
 /// root, users with the role root, and SQL's superusers. Before `auth enable` a caller on this
 /// machine who gives no name counts too, if SQL would let that caller in as a superuser anyway: the
 /// first password has to be set by somebody.
-record AdministratorCheck(AccountBook book, Gateway gateway, Doorkeeper doorkeeper) {
+record AdministratorCheck(AccountStore book, Gateway gateway, Authenticators doorkeeper) {
 
     /// @param mayBlock false on the event loop
     /// @throws OnDisk if the check must be repeated on a thread that may block

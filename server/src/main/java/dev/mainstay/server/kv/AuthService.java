@@ -48,12 +48,13 @@ import java.util.function.Supplier;
 /// Called on the event loop; works on threads of its own.
 final class AuthService extends AuthGrpc.AuthImplBase {
 
-    private final Headers headers;
-    private final AccountBook book;
+    private final ResponseHeaders headers;
+    private final AccountStore book;
     private final UserChanges users;
-    private final SignOns signOns;
+    private final PasswordChecks signOns;
 
-    AuthService(Headers headers, AccountBook book, UserChanges users, SignOns signOns) {
+    AuthService(
+            ResponseHeaders headers, AccountStore book, UserChanges users, PasswordChecks signOns) {
         this.headers = headers;
         this.book = book;
         this.users = users;
@@ -61,7 +62,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     private <A> void change(
-            StreamObserver<A> observer, AccountBook.Change change, Supplier<A> answer) {
+            StreamObserver<A> observer, AccountStore.Change change, Supplier<A> answer) {
         WaitingCall.start(
                 observer,
                 () -> {
@@ -74,7 +75,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> observer) {
         change(
                 observer,
-                accounts -> accounts.enabled(Tokens.newKey()),
+                accounts -> accounts.enabled(AuthTokens.newKey()),
                 () -> AuthEnableResponse.newBuilder().setHeader(headers.now()).build());
     }
 
@@ -252,7 +253,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
             AuthRoleGrantPermissionRequest request,
             StreamObserver<AuthRoleGrantPermissionResponse> observer) {
         if (!request.hasPerm()) {
-            Reply.to(observer).fail(EtcdError.PERMISSION_NOT_GIVEN);
+            UnaryReply.to(observer).fail(EtcdError.PERMISSION_NOT_GIVEN);
             return;
         }
         change(

@@ -1,7 +1,7 @@
 package dev.mainstay.server.kv;
 
 import dev.mainstay.server.kv.json.CallOrigin;
-import dev.mainstay.server.security.Doorkeeper;
+import dev.mainstay.server.security.Authenticators;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Tls;
 import io.grpc.Attributes;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param token what signing on with a password gave; null without
 /// @param isOperator whether the caller has proven to read this node's data directory
 record Caller(
-        Doorkeeper doorkeeper, CallOrigin origin, @Nullable String token, boolean isOperator) {
+        Authenticators doorkeeper, CallOrigin origin, @Nullable String token, boolean isOperator) {
 
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -22,7 +22,7 @@ record Caller(
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    static Caller of(Doorkeeper doorkeeper, Attributes call, Metadata headers) {
+    static Caller of(Authenticators doorkeeper, Attributes call, Metadata headers) {
         var token = headers.get(TOKEN);
         return new Caller(
                 doorkeeper,
@@ -38,7 +38,7 @@ record Caller(
             return Accounts.ROOT;
         }
         if (token != null) {
-            return Tokens.user(accounts, token, System.currentTimeMillis());
+            return AuthTokens.user(accounts, token, System.currentTimeMillis());
         }
         var shown = origin.shown();
         return doorkeeper.isMember(shown) ? Accounts.ROOT : Tls.commonName(shown);

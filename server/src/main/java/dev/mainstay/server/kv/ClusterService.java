@@ -25,13 +25,17 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private final boolean isEncrypted;
     private final Members members;
-    private final Headers headers;
-    private final Reads reads;
+    private final ResponseHeaders headers;
+    private final KvReads reads;
     private final Duration timeout;
 
     /// @param isEncrypted whether members are to be called by TLS
     ClusterService(
-            Members members, Headers headers, Reads reads, Duration timeout, boolean isEncrypted) {
+            Members members,
+            ResponseHeaders headers,
+            KvReads reads,
+            Duration timeout,
+            boolean isEncrypted) {
         this.isEncrypted = isEncrypted;
         this.members = members;
         this.headers = headers;
@@ -44,7 +48,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         // Members that are announced are read from the store, and so maybe from disk.
         reads.onView(
                 !request.getLinearizable(),
-                Reply.to(observer),
+                UnaryReply.to(observer),
                 _ ->
                         MemberListResponse.newBuilder()
                                 .setHeader(headers.withoutRevision())

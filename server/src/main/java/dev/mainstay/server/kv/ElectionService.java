@@ -22,12 +22,17 @@ import java.util.Arrays;
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     private final Gateway gateway;
-    private final Headers headers;
-    private final Writes writes;
-    private final Reads reads;
-    private final Recipes recipes;
+    private final ResponseHeaders headers;
+    private final KvWrites writes;
+    private final KvReads reads;
+    private final LockRecipes recipes;
 
-    ElectionService(Gateway gateway, Headers headers, Writes writes, Reads reads, Recipes recipes) {
+    ElectionService(
+            Gateway gateway,
+            ResponseHeaders headers,
+            KvWrites writes,
+            KvReads reads,
+            LockRecipes recipes) {
         this.gateway = gateway;
         this.headers = headers;
         this.writes = writes;
@@ -43,7 +48,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     private CampaignResponse campaign(CampaignRequest request)
             throws Rejection, InterruptedException {
         long lease = recipes.lease(request.getLease());
-        var etcdKey = Recipes.contender(request.getName(), lease);
+        var etcdKey = LockRecipes.contender(request.getName(), lease);
         var key = KvRequests.key(etcdKey);
         var value = request.getValue().toByteArray();
         var joined = recipes.join(key, value, lease);
@@ -66,7 +71,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         boolean leads = false;
         try {
             long created = say(key, value, lease);
-            var own = recipes.awaitTurn(Recipes.contenders(request.getName()), key);
+            var own = recipes.awaitTurn(LockRecipes.contenders(request.getName()), key);
             if (own == null || own.version().createRevision() != created) {
                 throw new Rejection(EtcdError.ELECTION_NOT_LEADER);
             }
@@ -87,7 +92,7 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
         }
         long created = own.version().createRevision();
         if (!Arrays.equals(own.version().value(), value)
-                && !recipes.writeIfCreatedAt(key, created, Recipes.put(key, value, lease))
+                && !recipes.writeIfCreatedAt(key, created, LockRecipes.put(key, value, lease))
                         .branch()) {
             throw new Rejection(EtcdError.ELECTION_NOT_LEADER);
         }
@@ -96,13 +101,13 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             var leader = checked(request.hasLeader(), request.getLeader());
             var key = KvRequests.key(leader.getKey());
-            var put = Recipes.put(key, request.getValue().toByteArray(), leader.getLease());
+            var put = LockRecipes.put(key, request.getValue().toByteArray(), leader.getLease());
             writes.write(
-                    Recipes.ifCreatedAt(key, leader.getRev(), put),
+                    LockRecipes.ifCreatedAt(key, leader.getRev(), put),
                     written -> {
                         if (written.branch()) {
                             reply.send(
@@ -122,12 +127,12 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     /// Resigning without leading is no error.
     @Override
     public void resign(ResignRequest request, StreamObserver<ResignResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             var leader = checked(request.hasLeader(), request.getLeader());
             var key = KvRequests.key(leader.getKey());
             writes.write(
-                    Recipes.ifCreatedAt(key, leader.getRev(), Recipes.delete(key)),
+                    LockRecipes.ifCreatedAt(key, leader.getRev(), LockRecipes.delete(key)),
                     written ->
                             reply.send(
                                     ResignResponse.newBuilder()
@@ -153,9 +158,9 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     public void leader(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
         reads.onView(
                 false,
-                Reply.to(observer),
+                UnaryReply.to(observer),
                 view -> {
-                    var first = Recipes.first(view, Recipes.contenders(request.getName()));
+                    var first = LockRecipes.first(view, LockRecipes.contenders(request.getName()));
                     if (first == null) {
                         throw new Rejection(EtcdError.ELECTION_NO_LEADER);
                     }
@@ -168,11 +173,11 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
     @Override
     public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
-        new Observation(
+        new ElectionObserver(
                         gateway,
                         headers,
                         recipes,
-                        Recipes.contenders(request.getName()),
+                        LockRecipes.contenders(request.getName()),
                         (ServerCallStreamObserver<LeaderResponse>) observer)
                 .start();
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.server.kv;
 
 import dev.mainstay.consensus.LogOperationException;
-import dev.mainstay.consensus.Lost;
+import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Readiness;
 import dev.mainstay.statemachine.command.Verdict;
 import io.grpc.Status;
@@ -148,14 +148,14 @@ enum EtcdError {
 
     /// A write that this member did not see applied. Where nothing can have happened, the text says
     /// so; all others are etcd's words for "unknown".
-    static EtcdError of(Lost lost) {
+    static EtcdError of(ProposalFailure lost) {
         return switch (lost) {
-            case Lost.Refused(var reason, _) -> refused(reason);
-            case Lost.Unknown(var reason) -> unknown(reason);
+            case ProposalFailure.Refused(var reason, _) -> refused(reason);
+            case ProposalFailure.Unknown(var reason) -> unknown(reason);
         };
     }
 
-    private static EtcdError refused(Lost.Reason reason) {
+    private static EtcdError refused(ProposalFailure.Reason reason) {
         return switch (reason) {
             case NOT_LEADER, NO_QUORUM -> NO_LEADER;
             case QUEUE_FULL -> TOO_MANY_REQUESTS;
@@ -166,7 +166,7 @@ enum EtcdError {
         };
     }
 
-    private static EtcdError unknown(Lost.Reason reason) {
+    private static EtcdError unknown(ProposalFailure.Reason reason) {
         return switch (reason) {
             case NOT_LEADER -> TIMED_OUT_LEADER_FAILED;
             case NO_QUORUM -> TIMED_OUT_CONNECTION_LOST;

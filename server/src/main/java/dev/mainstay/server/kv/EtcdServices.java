@@ -2,8 +2,8 @@ package dev.mainstay.server.kv;
 
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.server.security.Doorkeeper;
-import dev.mainstay.server.security.Monitors;
+import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.MonitorAccess;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -17,14 +17,14 @@ public final class EtcdServices {
     /// What a gRPC message may hold beyond the largest request, as in etcd.
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-    private final AccountBook book;
+    private final AccountStore book;
     private final AccessGuard access;
     private final AccountMonitors monitors;
-    private final AnswerBudget answers = new AnswerBudget();
+    private final ResponseBudget answers = new ResponseBudget();
     private final Gateway gateway;
     private final LeaderRequired leaderRequired;
     private final LearnerLimits learnerLimits;
-    private final Deviation deviation;
+    private final DivergenceGuard deviation;
     private final MinimumLsn minimumLsn;
     private final NodeConfig.Limits limits;
     private final List<BindableService> services;
@@ -33,16 +33,16 @@ public final class EtcdServices {
             Gateway gateway,
             SqlUsers sql,
             NodeConfig.Limits limits,
-            Snapshots snapshots,
-            Doorkeeper doorkeeper) {
+            SnapshotSource snapshots,
+            Authenticators doorkeeper) {
         this.leaderRequired = new LeaderRequired(gateway);
         this.learnerLimits = new LearnerLimits(gateway);
-        this.deviation = new Deviation(gateway);
+        this.deviation = new DivergenceGuard(gateway);
         this.minimumLsn = new MinimumLsn(gateway, limits.requestTimeout().toNanos());
         this.limits = limits;
         this.gateway = gateway;
-        this.book = new AccountBook(gateway, sql, limits.requestTimeout().toNanos());
-        var signOns = new SignOns(book, doorkeeper.attempts());
+        this.book = new AccountStore(gateway, sql, limits.requestTimeout().toNanos());
+        var signOns = new PasswordChecks(book, doorkeeper.attempts());
         this.access = new AccessGuard(book, gateway, doorkeeper);
         this.monitors = new AccountMonitors(book, signOns, doorkeeper);
         this.services =
@@ -51,21 +51,24 @@ public final class EtcdServices {
                         limits,
                         snapshots,
                         new AuthService(
-                                new Headers(gateway), book, new UserChanges(book, sql), signOns),
+                                new ResponseHeaders(gateway),
+                                book,
+                                new UserChanges(book, sql),
+                                signOns),
                         doorkeeper.tls() != null);
     }
 
     private static List<BindableService> services(
             Gateway gateway,
             NodeConfig.Limits limits,
-            Snapshots snapshots,
+            SnapshotSource snapshots,
             AuthService auth,
             boolean isEncrypted) {
-        var headers = new Headers(gateway);
+        var headers = new ResponseHeaders(gateway);
         var timeout = limits.requestTimeout();
-        var writes = new Writes(gateway, timeout.toNanos());
-        var reads = new Reads(gateway, timeout.toNanos());
-        var recipes = new Recipes(gateway, writes, reads);
+        var writes = new KvWrites(gateway, timeout.toNanos());
+        var reads = new KvReads(gateway, timeout.toNanos());
+        var recipes = new LockRecipes(gateway, writes, reads);
         return List.of(
                 new KvService(gateway, limits, headers, writes, reads),
                 new LeaseService(gateway, headers, writes, reads),
@@ -105,7 +108,7 @@ public final class EtcdServices {
         return ServerInterceptors.intercept(service, deviation);
     }
 
-    public Monitors monitors() {
+    public MonitorAccess monitors() {
         return monitors;
     }
 

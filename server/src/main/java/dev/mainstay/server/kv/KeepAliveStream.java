@@ -17,8 +17,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private static final int IN_FLIGHT_MAX = 64;
 
     private final Gateway gateway;
-    private final Headers headers;
-    private final Reads reads;
+    private final ResponseHeaders headers;
+    private final KvReads reads;
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> answers;
 
     private final Object lock = new Object();
@@ -29,8 +29,8 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     KeepAliveStream(
             Gateway gateway,
-            Headers headers,
-            Reads reads,
+            ResponseHeaders headers,
+            KvReads reads,
             ServerCallStreamObserver<LeaseKeepAliveResponse> answers) {
         this.gateway = gateway;
         this.headers = headers;

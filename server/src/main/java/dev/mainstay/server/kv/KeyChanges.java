@@ -6,7 +6,7 @@ import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
-import dev.mainstay.statemachine.feed.Revised;
+import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import java.util.HashMap;
@@ -156,7 +156,7 @@ final class KeyChanges {
         }
     }
 
-    private void pass(List<Revised> batch) {
+    private void pass(List<RevisionChanges> batch) {
         if (batch.isEmpty()) {
             news.acquireUninterruptibly();
             news.drainPermits();

@@ -63,8 +63,8 @@ final class KvRequests {
     /// @param opsMax how many operations a list may have; lists inside get what is left
     static KvOp.Txn txn(TxnRequest request, int opsMax) throws Rejection {
         var txn = unchecked(request, opsMax);
-        Overlaps.refuse(txn.success());
-        Overlaps.refuse(txn.failure());
+        DuplicateKeyCheck.refuse(txn.success());
+        DuplicateKeyCheck.refuse(txn.failure());
         return txn;
     }
 

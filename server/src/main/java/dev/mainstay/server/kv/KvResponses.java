@@ -126,7 +126,7 @@ final class KvResponses {
         }
 
         private ResponseHeader header() {
-            return Headers.ofStep(revision);
+            return ResponseHeaders.ofStep(revision);
         }
     }
 }

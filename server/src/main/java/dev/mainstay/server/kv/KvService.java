@@ -15,7 +15,7 @@ import dev.mainstay.client.proto.TxnResponse;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.statemachine.Store.PointRead;
-import dev.mainstay.statemachine.apply.AnswerRoom;
+import dev.mainstay.statemachine.apply.AnswerBudget;
 import dev.mainstay.statemachine.command.Command;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvOp;
@@ -32,29 +32,29 @@ final class KvService extends KVGrpc.KVImplBase {
 
     private final Gateway gateway;
     private final NodeConfig.Limits limits;
-    private final Headers headers;
-    private final Writes writes;
-    private final Reads reads;
-    private final Repetitions repetitions;
+    private final ResponseHeaders headers;
+    private final KvWrites writes;
+    private final KvReads reads;
+    private final RetriedTxnResults repetitions;
     private final KeyCounts counts = new KeyCounts();
 
     KvService(
             Gateway gateway,
             NodeConfig.Limits limits,
-            Headers headers,
-            Writes writes,
-            Reads reads) {
+            ResponseHeaders headers,
+            KvWrites writes,
+            KvReads reads) {
         this.gateway = gateway;
         this.limits = limits;
         this.headers = headers;
         this.writes = writes;
         this.reads = reads;
-        this.repetitions = new Repetitions(reads);
+        this.repetitions = new RetriedTxnResults(reads);
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             var step = KvRequests.range(request);
             if (isPointRead(request)) {
@@ -69,7 +69,7 @@ final class KvService extends KVGrpc.KVImplBase {
     }
 
     private RangeResponse readRange(ReadView view, KvOp.Range step) throws Rejection {
-        var answer = RangeReading.read(view, step, AnswerRoom.ofCall(), counts);
+        var answer = RangeReader.read(view, step, AnswerBudget.ofCall(), counts);
         return KvResponses.range(headers.at(view.position().revision()), step, answer);
     }
 
@@ -83,7 +83,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 && request.getMaxCreateRevision() == 0;
     }
 
-    private void readPoint(RangeRequest request, KvOp.Range step, Reply<RangeResponse> reply) {
+    private void readPoint(RangeRequest request, KvOp.Range step, UnaryReply<RangeResponse> reply) {
         PointRead read;
         try {
             read = gateway.store().getFromMemory(step.range().from());
@@ -111,7 +111,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             var step = KvRequests.put(request);
             requireSize(request.getSerializedSize());
@@ -142,7 +142,7 @@ final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void deleteRange(
             DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             var step = KvRequests.delete(request);
             requireSize(request.getSerializedSize());
@@ -150,7 +150,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 // Once they are deleted, the client could not ask for parts of them.
                 reads.unlessRejected(
                         reply,
-                        view -> RangeReading.requireRoomForAll(view, step.range()),
+                        view -> RangeReader.requireRoomForAll(view, step.range()),
                         () -> delete(step, reply));
             } else {
                 delete(step, reply);
@@ -160,7 +160,7 @@ final class KvService extends KVGrpc.KVImplBase {
         }
     }
 
-    private void delete(KvOp.Delete step, Reply<DeleteRangeResponse> reply) {
+    private void delete(KvOp.Delete step, UnaryReply<DeleteRangeResponse> reply) {
         writes.write(
                 command(step),
                 written ->
@@ -176,7 +176,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             var txn = KvRequests.txn(request, limits.txnOpsMax());
             if (KvRequests.onlyReads(txn)) {
@@ -190,7 +190,7 @@ final class KvService extends KVGrpc.KVImplBase {
         }
     }
 
-    private void readTxn(boolean isLocal, KvOp.Txn txn, Reply<TxnResponse> reply) {
+    private void readTxn(boolean isLocal, KvOp.Txn txn, UnaryReply<TxnResponse> reply) {
         reads.onView(
                 isLocal,
                 reply,
@@ -201,7 +201,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 });
     }
 
-    private void writeTxn(KvOp.Txn txn, Reply<TxnResponse> reply) {
+    private void writeTxn(KvOp.Txn txn, UnaryReply<TxnResponse> reply) {
         writes.write(
                 (id, since) ->
                         new Command.KvTxn(id, since, txn.compares(), txn.success(), txn.failure()),
@@ -241,7 +241,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void compact(CompactionRequest request, StreamObserver<CompactionResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         writes.write(
                 (id, since) -> new Command.Compact(id, since, request.getRevision()),
                 written ->
@@ -252,7 +252,7 @@ final class KvService extends KVGrpc.KVImplBase {
                 reply::fail);
     }
 
-    private static Writes.Making command(KvOp step) {
+    private static KvWrites.Making command(KvOp step) {
         var steps = List.of(step);
         return (id, since) -> new Command.KvTxn(id, since, List.of(), steps, List.of());
     }

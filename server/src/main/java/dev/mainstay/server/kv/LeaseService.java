@@ -33,11 +33,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
     private final Gateway gateway;
-    private final Headers headers;
-    private final Writes writes;
-    private final Reads reads;
+    private final ResponseHeaders headers;
+    private final KvWrites writes;
+    private final KvReads reads;
 
-    LeaseService(Gateway gateway, Headers headers, Writes writes, Reads reads) {
+    LeaseService(Gateway gateway, ResponseHeaders headers, KvWrites writes, KvReads reads) {
         this.gateway = gateway;
         this.headers = headers;
         this.writes = writes;
@@ -46,7 +46,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         if (request.getTTL() > TTL_SECONDS_MAX) {
             reply.fail(EtcdError.LEASE_TTL_TOO_LARGE);
         } else {
@@ -55,7 +55,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     }
 
     /// @param wished the number that the client asks for, or 0
-    private void grant(long wished, long ttlSeconds, Reply<LeaseGrantResponse> reply) {
+    private void grant(long wished, long ttlSeconds, UnaryReply<LeaseGrantResponse> reply) {
         long lease = wished == 0 ? newNumber() : wished;
         writes.write(
                 (id, since) -> new Command.GrantLease(id, since, lease, ttlSeconds),
@@ -83,7 +83,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseRevoke(
             LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         if (request.getID() == 0) {
             reply.fail(EtcdError.LEASE_NOT_FOUND);
             return;
@@ -93,7 +93,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
     /// A lease whose keys are too many for one command has more than one end. Once it has begun,
     /// the leader's clock goes on with it as well.
-    private void revoke(long lease, boolean hasBegun, Reply<LeaseRevokeResponse> reply) {
+    private void revoke(long lease, boolean hasBegun, UnaryReply<LeaseRevokeResponse> reply) {
         writes.write(
                 (id, since) -> new Command.RevokeLease(id, since, lease),
                 written -> {
@@ -129,7 +129,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseTimeToLive(
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         gateway.leases()
                 .timeToLive(
                         request.getID(),
@@ -153,7 +153,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private void answerAlive(
             LeaseTimeToLiveRequest request,
             Leases.Answer.Alive alive,
-            Reply<LeaseTimeToLiveResponse> reply) {
+            UnaryReply<LeaseTimeToLiveResponse> reply) {
         var response =
                 LeaseTimeToLiveResponse.newBuilder()
                         .setID(request.getID())
@@ -168,11 +168,12 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 reply,
                 view -> {
                     long bytes = 0;
-                    for (var key : view.leaseKeys(request.getID(), AnswerBudget.ANSWER_BYTES_MAX)) {
+                    for (var key :
+                            view.leaseKeys(request.getID(), ResponseBudget.ANSWER_BYTES_MAX)) {
                         bytes += key.length();
                         response.addKeys(KvResponses.etcdKey(key));
                     }
-                    if (bytes >= AnswerBudget.ANSWER_BYTES_MAX) {
+                    if (bytes >= ResponseBudget.ANSWER_BYTES_MAX) {
                         throw new Rejection(EtcdError.ANSWER_TOO_LARGE);
                     }
                     return response.setHeader(headers.at(view.position().revision())).build();
@@ -184,7 +185,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
             LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> observer) {
         reads.onView(
                 false,
-                Reply.to(observer),
+                UnaryReply.to(observer),
                 view -> {
                     var response =
                             LeaseLeasesResponse.newBuilder()

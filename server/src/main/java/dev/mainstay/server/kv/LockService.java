@@ -17,11 +17,11 @@ final class LockService extends LockGrpc.LockImplBase {
 
     private static final byte[] NO_VALUE = {};
 
-    private final Headers headers;
-    private final Writes writes;
-    private final Recipes recipes;
+    private final ResponseHeaders headers;
+    private final KvWrites writes;
+    private final LockRecipes recipes;
 
-    LockService(Headers headers, Writes writes, Recipes recipes) {
+    LockService(ResponseHeaders headers, KvWrites writes, LockRecipes recipes) {
         this.headers = headers;
         this.writes = writes;
         this.recipes = recipes;
@@ -34,7 +34,7 @@ final class LockService extends LockGrpc.LockImplBase {
 
     private LockResponse lock(LockRequest request) throws Rejection, InterruptedException {
         long lease = recipes.lease(request.getLease());
-        var etcdKey = Recipes.contender(request.getName(), lease);
+        var etcdKey = LockRecipes.contender(request.getName(), lease);
         var key = KvRequests.key(etcdKey);
         recipes.join(key, NO_VALUE, lease);
         awaitTurn(request, key);
@@ -45,7 +45,7 @@ final class LockService extends LockGrpc.LockImplBase {
     private void awaitTurn(LockRequest request, Key key) throws Rejection, InterruptedException {
         boolean isHeld = false;
         try {
-            var own = recipes.awaitTurn(Recipes.contenders(request.getName()), key);
+            var own = recipes.awaitTurn(LockRecipes.contenders(request.getName()), key);
             if (own == null) {
                 throw new Rejection(EtcdError.SESSION_EXPIRED);
             }
@@ -59,12 +59,12 @@ final class LockService extends LockGrpc.LockImplBase {
 
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         if (request.getKey().isEmpty()) {
             reply.fail(EtcdError.EMPTY_KEY);
             return;
         }
-        var steps = List.of(Recipes.delete(KvRequests.key(request.getKey())));
+        var steps = List.of(LockRecipes.delete(KvRequests.key(request.getKey())));
         writes.write(
                 (id, since) -> new Command.KvTxn(id, since, List.of(), steps, List.of()),
                 written ->

@@ -38,13 +38,17 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final Gateway gateway;
-    private final Headers headers;
-    private final Reads reads;
+    private final ResponseHeaders headers;
+    private final KvReads reads;
     private final Duration timeout;
-    private final Snapshots snapshots;
+    private final SnapshotSource snapshots;
 
     MaintenanceService(
-            Gateway gateway, Headers headers, Reads reads, Duration timeout, Snapshots snapshots) {
+            Gateway gateway,
+            ResponseHeaders headers,
+            KvReads reads,
+            Duration timeout,
+            SnapshotSource snapshots) {
         this.snapshots = snapshots;
         this.gateway = gateway;
         this.headers = headers;
@@ -58,8 +62,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> observer) {
         switch (request.getAction()) {
             case GET -> WaitingCall.start(observer, () -> alarms(request));
-            case DEACTIVATE -> Reply.to(observer).send(AlarmResponse.getDefaultInstance());
-            case ACTIVATE, UNRECOGNIZED -> Reply.to(observer).fail(EtcdError.NO_ALARM_SETTING);
+            case DEACTIVATE -> UnaryReply.to(observer).send(AlarmResponse.getDefaultInstance());
+            case ACTIVATE, UNRECOGNIZED -> UnaryReply.to(observer).fail(EtcdError.NO_ALARM_SETTING);
         }
     }
 
@@ -84,7 +88,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
         reads.onView(
                 true,
-                Reply.to(observer),
+                UnaryReply.to(observer),
                 view -> {
                     var standing = gateway.standing();
                     var leader = standing.leader();
@@ -116,14 +120,14 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     /// The store needs none: space is taken back all the time.
     @Override
     public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> observer) {
-        Reply.to(observer).send(DefragmentResponse.getDefaultInstance());
+        UnaryReply.to(observer).send(DefragmentResponse.getDefaultInstance());
     }
 
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> observer) {
         reads.onView(
                 true,
-                Reply.to(observer),
+                UnaryReply.to(observer),
                 view -> {
                     long revision = view.position().revision();
                     return HashResponse.newBuilder()
@@ -137,7 +141,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> observer) {
         reads.onView(
                 true,
-                Reply.to(observer),
+                UnaryReply.to(observer),
                 view -> {
                     long newest = view.position().revision();
                     long revision = request.getRevision() <= 0 ? newest : request.getRevision();
@@ -191,7 +195,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> observer) {
-        Reply.to(observer).fail(EtcdError.NO_DOWNGRADE);
+        UnaryReply.to(observer).fail(EtcdError.NO_DOWNGRADE);
     }
 
     private long self() {

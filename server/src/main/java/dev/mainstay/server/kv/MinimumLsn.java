@@ -51,7 +51,7 @@ final class MinimumLsn implements ServerInterceptor {
         if (isShown(lsn)) {
             return next.startCall(call, metadata);
         }
-        var limit = TimeLimit.ofCall(timeoutNanos);
+        var limit = CallDeadline.ofCall(timeoutNanos);
         var held = new Held<Q>();
         var context = Context.current();
         Consumer<Readiness> goOn =
@@ -75,7 +75,7 @@ final class MinimumLsn implements ServerInterceptor {
         return Long.compareUnsigned(gateway.store().position().lsn(), lsn) >= 0;
     }
 
-    private static Status why(Readiness readiness, TimeLimit limit) {
+    private static Status why(Readiness readiness, CallDeadline limit) {
         return readiness instanceof Readiness.Ready
                 ? Status.OUT_OF_RANGE.withDescription("x-min-lsn is a future position")
                 : limit.error(readiness).status();

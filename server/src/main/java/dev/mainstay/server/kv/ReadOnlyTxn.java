@@ -1,6 +1,6 @@
 package dev.mainstay.server.kv;
 
-import dev.mainstay.statemachine.apply.AnswerRoom;
+import dev.mainstay.statemachine.apply.AnswerBudget;
 import dev.mainstay.statemachine.command.KvAnswer;
 import dev.mainstay.statemachine.command.KvCompare;
 import dev.mainstay.statemachine.command.KvOp;
@@ -17,7 +17,7 @@ final class ReadOnlyTxn {
 
     private final ReadView view;
     private final long revision;
-    private final AnswerRoom room = AnswerRoom.ofCall();
+    private final AnswerBudget room = AnswerBudget.ofCall();
 
     private ReadOnlyTxn(ReadView view) {
         this.view = view;
@@ -35,7 +35,7 @@ final class ReadOnlyTxn {
             answers.add(
                     switch (step) {
                         case KvOp.Range range ->
-                                RangeReading.read(view, range, room, new KeyCounts());
+                                RangeReader.read(view, range, room, new KeyCounts());
                         case KvOp.Txn inner -> read(inner);
                         case KvOp.Put _, KvOp.Delete _ ->
                                 throw new AssertionError("a step that writes: " + step);

@@ -26,15 +26,17 @@ final class SnapshotStream {
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotStream.class);
 
-    private final Snapshots snapshots;
-    private final Headers headers;
+    private final SnapshotSource snapshots;
+    private final ResponseHeaders headers;
     private final ServerCallStreamObserver<SnapshotResponse> call;
 
     /// Released whenever the client can take more, or is gone.
     private final Semaphore wake = new Semaphore(0);
 
     SnapshotStream(
-            Snapshots snapshots, Headers headers, ServerCallStreamObserver<SnapshotResponse> call) {
+            SnapshotSource snapshots,
+            ResponseHeaders headers,
+            ServerCallStreamObserver<SnapshotResponse> call) {
         this.snapshots = snapshots;
         this.headers = headers;
         this.call = call;
@@ -137,7 +139,7 @@ final class SnapshotStream {
                             .setRemainingBytes(remaining)
                             .setBlob(bytes)
                             .build();
-            if (!Reply.sends(call, part)) {
+            if (!UnaryReply.sends(call, part)) {
                 throw new IOException("the call was ended");
             }
         }

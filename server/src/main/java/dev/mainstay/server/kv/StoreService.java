@@ -37,21 +37,21 @@ final class StoreService extends StoreGrpc.StoreImplBase {
 
     private final Gateway gateway;
     private final NodeConfig.Limits limits;
-    private final Headers headers;
+    private final ResponseHeaders headers;
 
-    StoreService(Gateway gateway, NodeConfig.Limits limits, Headers headers) {
+    StoreService(Gateway gateway, NodeConfig.Limits limits, ResponseHeaders headers) {
         this.gateway = gateway;
         this.limits = limits;
         this.headers = headers;
     }
 
-    private TimeLimit limit() {
-        return TimeLimit.ofCall(limits.requestTimeout().toNanos());
+    private CallDeadline limit() {
+        return CallDeadline.ofCall(limits.requestTimeout().toNanos());
     }
 
     @Override
     public void read(ReadRequest request, StreamObserver<ReadResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             read(request, KvRequests.range(request.getRange()), System.nanoTime(), reply);
         } catch (Rejection e) {
@@ -59,7 +59,8 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         }
     }
 
-    private void read(ReadRequest request, KvOp.Range step, long asked, Reply<ReadResponse> reply) {
+    private void read(
+            ReadRequest request, KvOp.Range step, long asked, UnaryReply<ReadResponse> reply) {
         whenReady(
                 request,
                 reply,
@@ -73,7 +74,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
                 });
     }
 
-    private void whenReady(ReadRequest request, Reply<ReadResponse> reply, Runnable reading) {
+    private void whenReady(ReadRequest request, UnaryReply<ReadResponse> reply, Runnable reading) {
         var limit = limit();
         Consumer<Readiness> ready =
                 readiness -> {
@@ -99,11 +100,11 @@ final class StoreService extends StoreGrpc.StoreImplBase {
     }
 
     private void readNow(
-            ReadRequest request, KvOp.Range step, long asked, Reply<ReadResponse> reply) {
+            ReadRequest request, KvOp.Range step, long asked, UnaryReply<ReadResponse> reply) {
         // Looked at before the view is opened: the view can only be fresher.
         long staleness = staleness(request, asked);
         try (var view = gateway.store().openReadView()) {
-            var answer = RangeReading.read(view, step);
+            var answer = RangeReader.read(view, step);
             var range = KvResponses.range(headers.at(view.position().revision()), step, answer);
             var response = ReadResponse.newBuilder().setRange(range).setStalenessMillis(staleness);
             // With its proof that the state is fresh enough: much time may have passed.
@@ -125,7 +126,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
 
     @Override
     public void commit(CommitRequest request, StreamObserver<CommitResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         try {
             var id = id(request.getId());
             if (id.isMadeByNode()) {
@@ -158,18 +159,18 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         return new TxnId(id.getHigh(), id.getLow());
     }
 
-    private void answer(Command.KvTxn command, Outcome outcome, Reply<CommitResponse> reply) {
+    private void answer(Command.KvTxn command, Outcome outcome, UnaryReply<CommitResponse> reply) {
         switch (outcome) {
             case Outcome.NotApplied(var lost) -> reply.fail(EtcdError.of(lost));
             case Outcome.Applied(_, _, var result) -> {
                 switch (result.verdict()) {
                     case Verdict.Committed(var revision, var branch) ->
                             answer(
-                                    new Writes.Written(revision, true, branch, command, result),
+                                    new KvWrites.Written(revision, true, branch, command, result),
                                     reply);
                     case Verdict.Done(var revision, var branch) ->
                             answer(
-                                    new Writes.Written(revision, false, branch, command, result),
+                                    new KvWrites.Written(revision, false, branch, command, result),
                                     reply);
                     case Verdict.Failed(var failure, _) -> reply.fail(EtcdError.of(failure));
                     case Verdict.Expired _ -> reply.fail(StoreError.EXPIRED.asRuntimeException());
@@ -186,7 +187,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
         return new AssertionError("the gateway proposes again what was postponed");
     }
 
-    private void answer(Writes.Written written, Reply<CommitResponse> reply) {
+    private void answer(KvWrites.Written written, UnaryReply<CommitResponse> reply) {
         Result result = written.result();
         if (!result.isRepeated() && written.hasAnswers()) {
             reply.send(response(written, result.answers()).build());
@@ -201,7 +202,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
 
     /// An earlier attempt was carried out, or its steps found much: that is read again from
     /// history.
-    private void recall(Writes.Written written, Reply<CommitResponse> reply) {
+    private void recall(KvWrites.Written written, UnaryReply<CommitResponse> reply) {
         CommitResponse.Builder response;
         try (var view = gateway.store().openReadView()) {
             var txn = (Command.KvTxn) written.command();
@@ -217,16 +218,18 @@ final class StoreService extends StoreGrpc.StoreImplBase {
 
     /// That it was carried out must be told, also if what it found is too much for one answer.
     private void send(
-            CommitResponse.Builder response, Writes.Written written, Reply<CommitResponse> reply) {
+            CommitResponse.Builder response,
+            KvWrites.Written written,
+            UnaryReply<CommitResponse> reply) {
         boolean isRepeated = written.result().isRepeated();
         var answer = response.setRepeatedAnswer(isRepeated).build();
         reply.send(
-                answer.getSerializedSize() <= AnswerBudget.ANSWER_BYTES_MAX
+                answer.getSerializedSize() <= ResponseBudget.ANSWER_BYTES_MAX
                         ? answer
                         : withoutSteps(answer));
     }
 
-    private CommitResponse.Builder response(Writes.Written written, List<KvAnswer> answers) {
+    private CommitResponse.Builder response(KvWrites.Written written, List<KvAnswer> answers) {
         var command = (Command.KvTxn) written.command();
         var txn = new KvOp.Txn(command.compares(), command.success(), command.failure());
         return CommitResponse.newBuilder()
@@ -247,7 +250,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
                 .build();
     }
 
-    private CommitResponse.Builder withoutSteps(Writes.Written written) {
+    private CommitResponse.Builder withoutSteps(KvWrites.Written written) {
         return CommitResponse.newBuilder()
                 .setTxn(
                         TxnResponse.newBuilder()
@@ -258,7 +261,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
 
     @Override
     public void outcome(OutcomeRequest request, StreamObserver<OutcomeResponse> observer) {
-        var reply = Reply.to(observer);
+        var reply = UnaryReply.to(observer);
         if (id(request.getId()).isMadeByNode()) {
             reply.fail(StoreError.BAD_TRANSACTION_ID.asRuntimeException());
             return;

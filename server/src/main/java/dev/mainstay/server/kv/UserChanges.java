@@ -6,14 +6,14 @@ import dev.mainstay.server.kv.SqlUsers.Refused;
 
 /// Makes and deletes users and changes their passwords, for both doors: SQL's roles come first, and
 /// the [Accounts] follow. All calls block.
-record UserChanges(AccountBook book, SqlUsers sql) {
+record UserChanges(AccountStore book, SqlUsers sql) {
 
     /// @param user without a password if it has none
     void add(User user) throws Rejection, InterruptedException {
         var name = user.getName().toStringUtf8();
         var _ = book.newest().withUser(user);
         boolean isKnown = false;
-        if (JointAccounts.isRoleName(name)) {
+        if (MergedAccounts.isRoleName(name)) {
             try {
                 sql.create(name, user.getPassword().toStringUtf8());
                 isKnown = true;

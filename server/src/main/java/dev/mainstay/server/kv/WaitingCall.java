@@ -9,7 +9,7 @@ final class WaitingCall<T> {
 
     private final Work<T> work;
     private final Thread thread;
-    private final Reply<T> reply;
+    private final UnaryReply<T> reply;
 
     /// Makes the answer; may block.
     interface Work<T> {
@@ -19,7 +19,7 @@ final class WaitingCall<T> {
     private WaitingCall(StreamObserver<T> observer, Work<T> work) {
         this.work = work;
         this.thread = Thread.ofVirtual().name("waiting-call").unstarted(this::run);
-        this.reply = Reply.to(observer, thread::interrupt);
+        this.reply = UnaryReply.to(observer, thread::interrupt);
     }
 
     /// Must be called before the service's method returns.

@@ -1,12 +1,12 @@
 package dev.mainstay.server.peer;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.mainstay.consensus.Lost;
-import dev.mainstay.consensus.Lost.Reason;
-import dev.mainstay.consensus.Lost.Refused;
-import dev.mainstay.consensus.Lost.Unknown;
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.gateway.Call;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.consensus.ProposalFailure.Reason;
+import dev.mainstay.consensus.ProposalFailure.Refused;
+import dev.mainstay.consensus.ProposalFailure.Unknown;
+import dev.mainstay.server.gateway.PendingCommand;
 import dev.mainstay.statemachine.command.TxnId;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -33,7 +33,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
 
     private static final long OUTSTANDING_BYTES_MIN = 8L << 20;
 
-    private record Sent(Call call, int attempt) {}
+    private record Sent(PendingCommand call, int attempt) {}
 
     private final long group;
     private final Member leader;
@@ -84,7 +84,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
     }
 
     /// Any thread.
-    void send(Call call, int attempt) {
+    void send(PendingCommand call, int attempt) {
         waiting.add(new Sent(call, attempt));
         if (isScheduled.compareAndSet(false, true)) {
             eventLoop.execute(this::drain);
@@ -146,7 +146,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
         }
     }
 
-    private static Lost lost(LostCommand lost) {
+    private static ProposalFailure lost(LostCommand lost) {
         // That the leader stops is no reason to give up here: there will be another one.
         var said = Reason.valueOf(lost.getReason());
         var reason = said == Reason.SHUTTING_DOWN ? Reason.NOT_LEADER : said;

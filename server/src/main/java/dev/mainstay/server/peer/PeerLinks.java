@@ -8,9 +8,9 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.Peers;
 import dev.mainstay.consensus.ReadIndex;
-import dev.mainstay.server.gateway.Call;
 import dev.mainstay.server.gateway.Leases.Answer;
-import dev.mainstay.server.gateway.Remote;
+import dev.mainstay.server.gateway.PeerCalls;
+import dev.mainstay.server.gateway.PendingCommand;
 import dev.mainstay.statemachine.command.Command;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
 /// This node's links to the other members: asks, forwards, fetches.
 ///
 /// Answers arrive on the event loop. What blocks says so.
-public final class PeerLinks implements Peers, Remote {
+public final class PeerLinks implements Peers, PeerCalls {
 
     private final long group;
-    private final Channels channels;
+    private final PeerChannels channels;
     private final Executor eventLoop;
     private final Duration requestTimeout;
     private final long diskReserveBytes;
@@ -65,7 +65,7 @@ public final class PeerLinks implements Peers, Remote {
             Duration requestTimeout,
             long diskReserveBytes) {
         this.group = group;
-        this.channels = new Channels(connect);
+        this.channels = new PeerChannels(connect);
         this.eventLoop = eventLoop;
         this.requestTimeout = requestTimeout;
         this.diskReserveBytes = diskReserveBytes;
@@ -171,7 +171,7 @@ public final class PeerLinks implements Peers, Remote {
     }
 
     @Override
-    public void forward(Member leader, Call call, int attempt) {
+    public void forward(Member leader, PendingCommand call, int attempt) {
         streamTo(leader).send(call, attempt);
     }
 
@@ -294,7 +294,7 @@ public final class PeerLinks implements Peers, Remote {
                         .setRemove(remove == null ? "" : remove.toString())
                         .setTimeoutMillis(timeout.toMillis());
         if (add != null) {
-            request.setAdd(Wire.member(add));
+            request.setAdd(PeerMessages.member(add));
         }
         var message = request.build();
         check(() -> blockingStub(leader, timeout.plusSeconds(2)).change(message));

@@ -2,15 +2,15 @@ package dev.mainstay.server.peer;
 
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.LogOperationException.Kind;
-import dev.mainstay.consensus.Lost;
-import dev.mainstay.consensus.Lost.Refused;
-import dev.mainstay.consensus.Lost.Unknown;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.consensus.ProposalFailure.Refused;
+import dev.mainstay.consensus.ProposalFailure.Unknown;
 import dev.mainstay.consensus.ReadIndex;
 import dev.mainstay.consensus.ReadIndex.Reach;
 import dev.mainstay.consensus.ReplicatedLog;
 import dev.mainstay.consensus.Role;
-import dev.mainstay.server.gateway.Footprints;
+import dev.mainstay.server.gateway.CommandFootprints;
 import dev.mainstay.server.gateway.GroupGateway;
 import dev.mainstay.server.gateway.Leases.Answer;
 import dev.mainstay.server.gateway.ReadAhead;
@@ -45,7 +45,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     private final MemberId self;
     private final ReplicatedLog log;
     private final GroupGateway gateway;
-    private final CheckpointShelf shelf;
+    private final ServedCheckpoints shelf;
     private final Executor eventLoop;
 
     public PeerService(
@@ -53,7 +53,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             MemberId self,
             ReplicatedLog log,
             GroupGateway gateway,
-            CheckpointShelf shelf,
+            ServedCheckpoints shelf,
             Executor eventLoop) {
         this.group = group;
         this.self = self;
@@ -230,17 +230,19 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             return;
         }
         var bytes = forwarded.getCommand().toByteArray();
-        Consumer<Lost> lost = how -> back.add(lostCommand(forwarded, how));
+        Consumer<ProposalFailure> lost = how -> back.add(lostCommand(forwarded, how));
         try {
             var command = CommandCodec.decode(ByteBuffer.wrap(bytes));
             ReadAhead.then(
-                    command, gateway, () -> log.propose(bytes, Footprints.of(command), lost));
+                    command,
+                    gateway,
+                    () -> log.propose(bytes, CommandFootprints.of(command), lost));
         } catch (MalformedBytesException e) {
             back.end(Status.INVALID_ARGUMENT.withDescription("not a command: " + e.getMessage()));
         }
     }
 
-    private static LostCommand lostCommand(ForwardedCommand command, Lost lost) {
+    private static LostCommand lostCommand(ForwardedCommand command, ProposalFailure lost) {
         var message =
                 LostCommand.newBuilder()
                         .setIdHigh(command.getIdHigh())
@@ -376,7 +378,9 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                 () ->
                         gateway.members()
                                 .changeHere(
-                                        request.hasAdd() ? Wire.member(request.getAdd()) : null,
+                                        request.hasAdd()
+                                                ? PeerMessages.member(request.getAdd())
+                                                : null,
                                         request.getRemove().isEmpty()
                                                 ? null
                                                 : MemberId.parse(request.getRemove()),

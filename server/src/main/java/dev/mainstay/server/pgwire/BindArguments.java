@@ -2,32 +2,32 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.session.Arguments;
+import dev.mainstay.sql.session.BoundArguments;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
 
 /// The values of a Bind message. Reads them only when their types are known.
-final class BindArguments implements Arguments {
+final class BindArguments implements BoundArguments {
 
     private final String portal;
-    private final Encoding encoding;
+    private final ClientEncoding encoding;
     private final short[] formats;
     private final byte[] @Nullable [] values;
 
     private BindArguments(
-            String portal, Encoding encoding, short[] formats, byte[] @Nullable [] values) {
+            String portal, ClientEncoding encoding, short[] formats, byte[] @Nullable [] values) {
         this.portal = portal;
         this.encoding = encoding;
         this.formats = formats;
         this.values = values;
     }
 
-    static BindArguments read(Input in, String portal, Encoding encoding) {
+    static BindArguments read(MessageReader in, String portal, ClientEncoding encoding) {
         var formats = formats(in);
         int count = in.getShort() & 0xFFFF;
         if (formats.length > 1 && formats.length != count) {
-            throw Input.violation(
+            throw MessageReader.violation(
                     "bind message has "
                             + formats.length
                             + " parameter formats but "
@@ -42,7 +42,7 @@ final class BindArguments implements Arguments {
         return new BindArguments(portal, encoding, formats, values);
     }
 
-    static short[] formats(Input in) {
+    static short[] formats(MessageReader in) {
         var formats = new short[in.getShort() & 0xFFFF];
         for (int i = 0; i < formats.length; i++) {
             formats[i] = (short) in.getShort();

@@ -1,6 +1,6 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.setting.SessionSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -125,7 +125,7 @@ final class ClientSocket extends InputStream {
     }
 
     /// Gives the socket the session's keepalive settings; 0 is the system's default.
-    void applyKeepalives(Settings settings) throws IOException {
+    void applyKeepalives(SessionSettings settings) throws IOException {
         if (appliedChanges == settings.changes()) {
             return;
         }

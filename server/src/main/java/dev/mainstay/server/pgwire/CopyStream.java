@@ -14,9 +14,9 @@ final class CopyStream {
     private CopyStream() {}
 
     static CopySource in(
-            Input in,
-            Output out,
-            Encoding encoding,
+            MessageReader in,
+            MessageWriter out,
+            ClientEncoding encoding,
             boolean isBinary,
             int columns,
             AtomicBoolean isLost) {
@@ -29,12 +29,12 @@ final class CopyStream {
         return new Source(in, encoding, isLost);
     }
 
-    static CopySink out(Output out, boolean isBinary, int columns) {
+    static CopySink out(MessageWriter out, boolean isBinary, int columns) {
         begin(out, 'H', isBinary, columns);
         return new Sink(out);
     }
 
-    private static void begin(Output out, char type, boolean isBinary, int columns) {
+    private static void begin(MessageWriter out, char type, boolean isBinary, int columns) {
         int format = isBinary ? 1 : 0;
         out.begin(type).put(format).putShort(columns);
         for (int i = 0; i < columns; i++) {
@@ -43,7 +43,7 @@ final class CopyStream {
         finish(out);
     }
 
-    private static void finish(Output out) {
+    private static void finish(MessageWriter out) {
         try {
             out.finish();
         } catch (IOException e) {
@@ -54,13 +54,13 @@ final class CopyStream {
     /// CopyData until CopyDone or CopyFail; their boundaries mean nothing.
     private static final class Source implements CopySource {
 
-        private final Input in;
-        private final Encoding encoding;
+        private final MessageReader in;
+        private final ClientEncoding encoding;
         private final AtomicBoolean isLost;
         private boolean isInside;
         private boolean isDone;
 
-        private Source(Input in, Encoding encoding, AtomicBoolean isLost) {
+        private Source(MessageReader in, ClientEncoding encoding, AtomicBoolean isLost) {
             this.in = in;
             this.encoding = encoding;
             this.isLost = isLost;
@@ -106,7 +106,7 @@ final class CopyStream {
                 default -> {
                     // What comes next cannot be told apart any more.
                     isLost.set(true);
-                    throw Input.violation(
+                    throw MessageReader.violation(
                             String.format(
                                     "unexpected message type 0x%02X during COPY from stdin", type));
                 }
@@ -115,7 +115,7 @@ final class CopyStream {
     }
 
     /// One message a write.
-    private record Sink(Output out) implements CopySink {
+    private record Sink(MessageWriter out) implements CopySink {
 
         @Override
         public void write(byte[] bytes, int from, int length) {

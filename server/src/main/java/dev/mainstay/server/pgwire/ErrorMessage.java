@@ -10,21 +10,28 @@ final class ErrorMessage {
 
     private ErrorMessage() {}
 
-    static void error(Output out, SqlException error, Encoding encoding) throws IOException {
+    static void error(MessageWriter out, SqlException error, ClientEncoding encoding)
+            throws IOException {
         write(out, 'E', "ERROR", error, encoding);
     }
 
     /// The connection ends behind it.
-    static void fatal(Output out, SqlException error, Encoding encoding) throws IOException {
+    static void fatal(MessageWriter out, SqlException error, ClientEncoding encoding)
+            throws IOException {
         write(out, 'E', "FATAL", error, encoding);
     }
 
-    static void notice(Output out, Notice notice, Encoding encoding) throws IOException {
+    static void notice(MessageWriter out, Notice notice, ClientEncoding encoding)
+            throws IOException {
         write(out, 'N', notice.severity().name(), notice.body(), encoding);
     }
 
     private static void write(
-            Output out, char type, String severity, SqlException error, Encoding encoding)
+            MessageWriter out,
+            char type,
+            String severity,
+            SqlException error,
+            ClientEncoding encoding)
             throws IOException {
         out.abandon();
         out.begin(type);
@@ -51,7 +58,8 @@ final class ErrorMessage {
         out.finish();
     }
 
-    private static void field(Output out, char letter, @Nullable String text, Encoding encoding) {
+    private static void field(
+            MessageWriter out, char letter, @Nullable String text, ClientEncoding encoding) {
         if (text != null) {
             out.put(letter).put(encoding.encodeFreely(text)).put(0);
         }

@@ -5,11 +5,11 @@ import dev.mainstay.sql.copy.CopySink;
 import dev.mainstay.sql.copy.CopySource;
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.session.AuditedChange;
-import dev.mainstay.sql.session.Client;
-import dev.mainstay.sql.session.Column;
 import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.Session;
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.session.SessionClient;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Formats;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,20 +19,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a session's answers as messages. A broken connection shows as [UncheckedIOException].
-final class PgClient implements Client {
+final class PgClient implements SessionClient {
 
     /// Changes of who may do what.
     private static final List<String> SEVERITIES =
             List.of("debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning");
 
-    private final Input in;
-    private final Output out;
+    private final MessageReader in;
+    private final MessageWriter out;
     private final Runnable arrival;
     private final Runnable end;
     private final Executor idle;
 
     private final AtomicBoolean isLost = new AtomicBoolean();
-    private Encoding encoding = Encoding.UTF8;
+    private ClientEncoding encoding = ClientEncoding.UTF8;
 
     /// Volatile, because notifications come from other threads.
     private volatile @Nullable Session session;
@@ -43,7 +43,7 @@ final class PgClient implements Client {
     /// @param arrival called when there are notifications
     /// @param end called when the session shall end
     /// @param idle see [#ifIdle]
-    PgClient(Input in, Output out, Runnable arrival, Runnable end, Executor idle) {
+    PgClient(MessageReader in, MessageWriter out, Runnable arrival, Runnable end, Executor idle) {
         this.idle = idle;
         this.in = in;
         this.out = out;
@@ -65,16 +65,16 @@ final class PgClient implements Client {
         return isLost.get();
     }
 
-    Encoding encoding() {
+    ClientEncoding encoding() {
         return encoding;
     }
 
     void setEncoding(String name) {
-        encoding = Encoding.of(name);
+        encoding = ClientEncoding.of(name);
     }
 
     @Override
-    public void columns(List<Column> columns, short[] formats) {
+    public void columns(List<ResultColumn> columns, short[] formats) {
         prepareTexts();
         out.begin('T').putShort(columns.size());
         for (int i = 0; i < columns.size(); i++) {
@@ -86,7 +86,7 @@ final class PgClient implements Client {
                     .putInt(column.type().oid())
                     .putShort(column.type().length())
                     .putInt(column.typmod())
-                    .putShort(Values.isBinary(formats, i) ? 1 : 0);
+                    .putShort(ValueWriter.isBinary(formats, i) ? 1 : 0);
         }
         finish();
     }
@@ -99,8 +99,8 @@ final class PgClient implements Client {
     }
 
     @Override
-    public void row(List<Column> columns, short[] formats, @Nullable Object[] values) {
-        Values.writeRow(out, columns, formats, values, texts, encoding);
+    public void row(List<ResultColumn> columns, short[] formats, @Nullable Object[] values) {
+        ValueWriter.writeRow(out, columns, formats, values, texts, encoding);
         finish();
     }
 
@@ -146,7 +146,7 @@ final class PgClient implements Client {
         }
     }
 
-    private static boolean isWanted(Notice notice, Settings settings) {
+    private static boolean isWanted(Notice notice, SessionSettings settings) {
         int least = SEVERITIES.indexOf(settings.get("client_min_messages"));
         return switch (notice.severity()) {
             case INFO -> true;

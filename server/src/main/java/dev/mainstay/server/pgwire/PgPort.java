@@ -1,11 +1,11 @@
 package dev.mainstay.server.pgwire;
 
-import dev.mainstay.server.security.Attempts;
-import dev.mainstay.server.security.HostFile;
-import dev.mainstay.server.security.HostRule;
-import dev.mainstay.server.security.HostRule.Guest;
-import dev.mainstay.server.security.HostRules;
+import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.security.hba.HbaFile;
+import dev.mainstay.server.security.hba.HbaRule;
+import dev.mainstay.server.security.hba.HbaRule.Guest;
+import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.sql.session.Sessions;
 import java.io.IOException;
@@ -54,9 +54,9 @@ public final class PgPort implements AutoCloseable {
     private final Sessions sessions;
     private final Elsewhere elsewhere;
     private final Door door;
-    private final MessageRoom room = new MessageRoom(MESSAGE_MAX, MESSAGES_MAX, this::dropIdle);
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, Connection> byProcess = new ConcurrentHashMap<>();
+    private final MessageBudget room = new MessageBudget(MESSAGE_MAX, MESSAGES_MAX, this::dropIdle);
+    private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<Integer, PgConnection> byProcess = new ConcurrentHashMap<>();
     private final AtomicLong number = new AtomicLong();
 
     /// Volatile: set by the thread that stops the node.
@@ -89,33 +89,33 @@ public final class PgPort implements AutoCloseable {
             Predicate<InetAddress> isNear,
             @Nullable Tls tls,
             boolean isTlsRequired,
-            @Nullable HostFile file,
-            Attempts attempts) {
+            @Nullable HbaFile file,
+            LoginThrottle attempts) {
 
         static final Door PLAIN = new Door(InetAddress::isLoopbackAddress, null, false);
 
         Door(Predicate<InetAddress> isNear, @Nullable Tls tls, boolean isTlsRequired) {
-            this(isNear, tls, isTlsRequired, null, new Attempts());
+            this(isNear, tls, isTlsRequired, null, new LoginThrottle());
         }
 
         static Door of(@Nullable Tls tls, boolean isTlsRequired) {
-            return of(tls, isTlsRequired, null, new Attempts());
+            return of(tls, isTlsRequired, null, new LoginThrottle());
         }
 
         public static Door of(
                 @Nullable Tls tls,
                 boolean isTlsRequired,
-                @Nullable HostFile file,
-                Attempts attempts) {
+                @Nullable HbaFile file,
+                LoginThrottle attempts) {
             return new Door(PLAIN.isNear, tls, isTlsRequired, file, attempts);
         }
 
         /// Null if nobody has thought of this guest.
-        private @Nullable HostRule rule(Guest guest) {
+        private @Nullable HbaRule rule(Guest guest) {
             if (file != null) {
                 return file.rules().find(guest);
             }
-            return isNear.test(guest.address()) ? HostRules.TRUST : HostRules.PASSWORD;
+            return isNear.test(guest.address()) ? HbaRules.TRUST : HbaRules.PASSWORD;
         }
     }
 
@@ -147,7 +147,7 @@ public final class PgPort implements AutoCloseable {
                     socket.close();
                     continue;
                 }
-                serve(new Connection(socket, this, sessions, room));
+                serve(new PgConnection(socket, this, sessions, room));
             } catch (IOException e) {
                 if (!server.isClosed()) {
                     LOG.warn("a SQL client could not connect: {}", e.toString());
@@ -156,7 +156,7 @@ public final class PgPort implements AutoCloseable {
         }
     }
 
-    private void serve(Connection connection) {
+    private void serve(PgConnection connection) {
         connections.add(connection);
         try {
             Thread.ofPlatform()
@@ -174,7 +174,7 @@ public final class PgPort implements AutoCloseable {
 
     /// Ends the connection that has kept memory longest for a client that neither sends nor reads.
     private boolean dropIdle() {
-        Connection longest = null;
+        PgConnection longest = null;
         long nanos = IDLE_NANOS;
         for (var connection : connections) {
             long idle = connection.idleRoomNanos();
@@ -191,7 +191,7 @@ public final class PgPort implements AutoCloseable {
         return true;
     }
 
-    void forget(Connection connection) {
+    void forget(PgConnection connection) {
         connections.remove(connection);
     }
 
@@ -212,11 +212,11 @@ public final class PgPort implements AutoCloseable {
         vacancy.run();
     }
 
-    @Nullable HostRule rule(Guest guest) {
+    @Nullable HbaRule rule(Guest guest) {
         return door.rule(guest);
     }
 
-    Attempts attempts() {
+    LoginThrottle attempts() {
         return door.attempts;
     }
 
@@ -236,7 +236,7 @@ public final class PgPort implements AutoCloseable {
         return door.tls != null && door.isTlsRequired && !door.isNear.test(address);
     }
 
-    void remember(int processId, Connection connection) {
+    void remember(int processId, PgConnection connection) {
         byProcess.put(processId, connection);
     }
 
@@ -276,7 +276,7 @@ public final class PgPort implements AutoCloseable {
     /// Tells idle clients whether this node leads now; others hear it after their statement.
     public void announceRole() {
         sessions.followRole();
-        connections.forEach(Connection::notifyLater);
+        connections.forEach(PgConnection::notifyLater);
     }
 
     boolean isDraining() {
@@ -287,7 +287,7 @@ public final class PgPort implements AutoCloseable {
     public void drain(Duration patience) {
         isDraining = true;
         closeServer();
-        connections.forEach(Connection::leaveLater);
+        connections.forEach(PgConnection::leaveLater);
         awaitNobody(patience.toNanos());
     }
 
@@ -317,6 +317,6 @@ public final class PgPort implements AutoCloseable {
         closeServer();
         sessions.terminateAll();
         awaitNobody(TimeUnit.MILLISECONDS.toNanos(FAREWELL_MILLIS));
-        connections.forEach(Connection::close);
+        connections.forEach(PgConnection::close);
     }
 }

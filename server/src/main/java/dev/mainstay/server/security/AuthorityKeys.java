@@ -7,8 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The files of an [Authority] that all members hold: its certificates and private keys. A file of
-/// certificates has the newest authority first, then the earlier ones that are still trusted.
+/// The files of an [CertificateAuthority] that all members hold: its certificates and private keys.
+/// A file of certificates has the newest authority first, then the earlier ones that are still
+/// trusted.
 ///
 /// @param folder `tls` in the data directory
 public record AuthorityKeys(Path folder) {

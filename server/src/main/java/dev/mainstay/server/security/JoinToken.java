@@ -1,6 +1,6 @@
 package dev.mainstay.server.security;
 
-import dev.mainstay.server.security.Issuer.Issued;
+import dev.mainstay.server.security.CertificateIssuer.Issued;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -71,7 +71,7 @@ public record JoinToken(byte[] authority, X509Certificate certificate, byte[] ke
             all.get(key);
             var shown = new byte[all.remaining()];
             all.get(shown);
-            return new JoinToken(authority, Issuer.parse(shown), key);
+            return new JoinToken(authority, CertificateIssuer.parse(shown), key);
         } catch (RuntimeException | GeneralSecurityException e) {
             throw new IOException("this is no whole token: mainstay token makes one", e);
         }

@@ -78,24 +78,26 @@ public final class Tls {
     }
 
     private final Pems files;
-    private final CurrentKeys keys;
-    private final CurrentTrust trust;
-    private final CurrentTrust memberTrust;
+    private final ReloadableKeyManager keys;
+    private final ReloadableTrustManager trust;
+    private final ReloadableTrustManager memberTrust;
     private final SSLContext context;
     private final SSLContext memberContext;
     private List<FileTime> times;
 
     /// What the files have said at one moment.
     private record Content(
-            X509ExtendedKeyManager keys, CurrentTrust.Trust all, CurrentTrust.Trust members) {}
+            X509ExtendedKeyManager keys,
+            ReloadableTrustManager.Trust all,
+            ReloadableTrustManager.Trust members) {}
 
     private Tls(Pems files) throws IOException, GeneralSecurityException {
         this.files = files;
         this.times = files.times();
         var content = read(files);
-        keys = new CurrentKeys(content.keys);
-        trust = new CurrentTrust(content.all);
-        memberTrust = new CurrentTrust(content.members);
+        keys = new ReloadableKeyManager(content.keys);
+        trust = new ReloadableTrustManager(content.all);
+        memberTrust = new ReloadableTrustManager(content.members);
         context = context(trust);
         memberContext = context(memberTrust);
     }
@@ -129,8 +131,8 @@ public final class Tls {
         var revoked = Revocations.read(files, all);
         return new Content(
                 keys,
-                new CurrentTrust.Trust(trust(all), revoked),
-                new CurrentTrust.Trust(trust(members), revoked));
+                new ReloadableTrustManager.Trust(trust(all), revoked),
+                new ReloadableTrustManager.Trust(trust(members), revoked));
     }
 
     private static X509ExtendedKeyManager keys(Pems files, List<X509Certificate> chain)
@@ -251,7 +253,7 @@ public final class Tls {
         }
     }
 
-    private static boolean isTrusted(X509Certificate[] chain, CurrentTrust by) {
+    private static boolean isTrusted(X509Certificate[] chain, ReloadableTrustManager by) {
         try {
             by.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
             return true;

@@ -1,7 +1,7 @@
 package dev.mainstay.server.telemetry;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.mainstay.consensus.Complaints;
+import dev.mainstay.consensus.ThrottledWarnings;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -28,7 +28,7 @@ public final class FileHandles {
 
     private final LongSupplier open;
     private final long max;
-    private final Complaints complaints = new Complaints();
+    private final ThrottledWarnings complaints = new ThrottledWarnings();
 
     /// Guarded by `this`, as those below.
     private long counted;

@@ -141,7 +141,7 @@ public final class Metrics implements Gauges {
     }
 
     private List<Meter> register(String figure) {
-        var export = Exports.of(figure);
+        var export = MetricNames.of(figure);
         var name = export == null ? null : export.name();
         if (export == null || name == null) {
             return List.of(gauge(figure, export == null ? "" : export.help()));

@@ -49,7 +49,7 @@ class EtcdSnapshotTest {
     void aSnapshotOfEtcd_comesBackWithItsRevisionsAndLeases() throws IOException {
         var restored = folder.resolve("restored");
 
-        assertThat(AnyBackup.restore(ofEtcd(), restored)).contains("etcd, revision 7");
+        assertThat(BackupSource.restore(ofEtcd(), restored)).contains("etcd, revision 7");
 
         try (var store = StateImage.open(restored);
                 var view = store.openReadView()) {
@@ -74,7 +74,7 @@ class EtcdSnapshotTest {
         }
         if (missing == 32) {
             // What a member has in its own folder: it has no checksum.
-            assertThat(AnyBackup.check(file)).contains("revision 7");
+            assertThat(BackupSource.check(file)).contains("revision 7");
         } else {
             assertRefused(file);
         }
@@ -91,7 +91,7 @@ class EtcdSnapshotTest {
     }
 
     private static void assertRefused(Path file) {
-        assertThatThrownBy(() -> AnyBackup.check(file))
+        assertThatThrownBy(() -> BackupSource.check(file))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("etcd.db");
     }
@@ -103,9 +103,9 @@ class EtcdSnapshotTest {
             var made = new EtcdSnapshot(() -> store, 7, folder.resolve("scratch")).make();
 
             assertThat(made.revision()).isEqualTo(store.position().revision());
-            assertThat(AnyBackup.check(made.file())).startsWith("revision " + made.revision());
+            assertThat(BackupSource.check(made.file())).startsWith("revision " + made.revision());
             var whole = folder.resolve("whole");
-            var _ = AnyBackup.restore(made.file(), whole);
+            var _ = BackupSource.restore(made.file(), whole);
             try (var restored = StateImage.open(whole)) {
                 assertThat(restored.digest().state()).isEqualTo(store.digest().state());
             }

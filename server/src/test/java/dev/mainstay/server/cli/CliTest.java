@@ -2,7 +2,7 @@ package dev.mainstay.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.config.Settings;
+import dev.mainstay.server.config.NodeSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -40,7 +40,7 @@ class CliTest {
 
     @Test
     void theTableOfSettings_hasEveryKey() {
-        for (var setting : Settings.all().values()) {
+        for (var setting : NodeSettings.all().values()) {
             assertThat(SettingsCommand.row(setting))
                     .contains(setting.key(), setting.shown(), setting.range(), setting.meaning());
         }

@@ -25,7 +25,7 @@ public final class FakeNode implements NodeStarter {
     }
 
     @Override
-    public void permit(Path dataDirectory, Bootstrap bootstrap) throws IOException {
+    public void permit(Path dataDirectory, BootstrapOptions bootstrap) throws IOException {
         var lines = new ArrayList<String>();
         lines.add(bootstrap.self().toString());
         bootstrap.members().forEach(m -> lines.add(m.id().toString()));
@@ -33,13 +33,14 @@ public final class FakeNode implements NodeStarter {
     }
 
     @Override
-    public void restore(Path backup, Path dataDirectory, Bootstrap bootstrap) throws IOException {
+    public void restore(Path backup, Path dataDirectory, BootstrapOptions bootstrap)
+            throws IOException {
         Files.copy(backup, dataDirectory.resolve("restored"));
         permit(dataDirectory, bootstrap);
     }
 
     @Override
-    public boolean recover(Path dataDirectory, Bootstrap bootstrap, Consent consent)
+    public boolean recover(Path dataDirectory, BootstrapOptions bootstrap, Consent consent)
             throws IOException {
         if (!consent.isGiven(new Survivor(1, 7, 0))) {
             return false;

@@ -41,7 +41,7 @@ class RemoteAdminTest {
                         .build()
                         .start();
         var endpoint = "127.0.0.1:" + server.getPort();
-        var access = CommandLine.populateCommand(new Access(), "--user", "app:secret");
+        var access = CommandLine.populateCommand(new ConnectionOptions(), "--user", "app:secret");
         try {
             assertThatThrownBy(() -> new RemoteAdmin(endpoint, access).close())
                     .hasMessageStartingWith(endpoint);
@@ -59,7 +59,7 @@ class RemoteAdminTest {
                         .build()
                         .start();
         try (var remote = new RemoteAdmin("127.0.0.1:" + server.getPort())) {
-            assertThatThrownBy(remote::group).isInstanceOf(Failure.class);
+            assertThatThrownBy(remote::group).isInstanceOf(CommandFailure.class);
             assertThat(remote.group()).isEqualTo(7);
 
             assertThat(remote.group()).isEqualTo(7);

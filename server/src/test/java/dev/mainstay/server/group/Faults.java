@@ -1,6 +1,6 @@
 package dev.mainstay.server.group;
 
-import dev.mainstay.server.StoreFiles;
+import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.statemachine.LeaseListener;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
@@ -11,7 +11,7 @@ import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteSnapshot;
 import dev.mainstay.statemachine.storage.ByteStore;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.RocksByteStore;
 import dev.mainstay.statemachine.storage.RocksSettings;
 import dev.mainstay.statemachine.storage.StorageFailure;
@@ -136,13 +136,13 @@ final class Faults {
         }
 
         @Override
-        public byte @Nullable [] get(Family family, byte[] key) {
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
             return bytes.get(family, key);
         }
 
         @Override
         public ByteCursor scan(
-                Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+                ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
             return bytes.scan(family, from, to, descending);
         }
 

@@ -86,7 +86,7 @@ class GroupStateMachineTest {
     }
 
     /// Waits for nothing.
-    private static final class Nobody implements Awaited {
+    private static final class Nobody implements AwaitedTransactions {
 
         @Override
         public boolean isAwaited(TxnId id) {

@@ -11,11 +11,11 @@ import dev.mainstay.consensus.StateMachine;
 import dev.mainstay.consensus.ratis.LocalGroup;
 import dev.mainstay.consensus.ratis.RatisLog;
 import dev.mainstay.server.gateway.GroupGateway;
-import dev.mainstay.server.peer.CheckpointShelf;
 import dev.mainstay.server.peer.PeerLinks;
 import dev.mainstay.server.peer.PeerService;
-import dev.mainstay.server.route.LeaderDesk;
-import dev.mainstay.server.route.LeaderLink;
+import dev.mainstay.server.peer.ServedCheckpoints;
+import dev.mainstay.server.sql.remote.LeaderLink;
+import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.statemachine.Digest;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.feed.ChangeFeed;
@@ -72,9 +72,9 @@ public final class LiveMember implements LocalGroup.Crew {
     private final GroupGateway gateway;
     private final GroupStateMachine machine;
     private final PeerLinks links;
-    private final LeaderDesk desk;
+    private final RemoteSessionService desk;
     private final LeaderLink leader;
-    private final CheckpointShelf shelf;
+    private final ServedCheckpoints shelf;
     private final List<String> lastWords = new CopyOnWriteArrayList<>();
     private @Nullable Server server;
     private volatile @Nullable RatisLog log; // volatile: set by the starting thread
@@ -101,7 +101,7 @@ public final class LiveMember implements LocalGroup.Crew {
                                         fittings.history, 0, fittings.outcome, fittings.outcomes)),
                         new GroupGateway.Threads(loop, storage, timer),
                         lastWords::add);
-        var holds = new LogHolds(CheckpointShelf.KEPT);
+        var holds = new LogHolds(ServedCheckpoints.KEPT);
         machine =
                 new GroupStateMachine(
                         directory(node.directory(), identity),
@@ -125,10 +125,10 @@ public final class LiveMember implements LocalGroup.Crew {
                         fittings.requestTimeout,
                         0);
         shelf =
-                new CheckpointShelf(
+                new ServedCheckpoints(
                         node.directory().resolve("outgoing"), machine::store, 0, loop, holds);
         member = node.member();
-        desk = new LeaderDesk(identity.group(), loop);
+        desk = new RemoteSessionService(identity.group(), loop);
         leader = new LeaderLink(identity.group(), links::channel, loop);
     }
 
@@ -211,7 +211,7 @@ public final class LiveMember implements LocalGroup.Crew {
         return leader;
     }
 
-    LeaderDesk desk() {
+    RemoteSessionService desk() {
         return desk;
     }
 

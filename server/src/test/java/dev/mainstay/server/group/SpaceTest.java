@@ -4,8 +4,8 @@ import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.Await;
-import dev.mainstay.consensus.Lost;
-import dev.mainstay.consensus.Lost.Reason;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.consensus.ProposalFailure.Reason;
 import dev.mainstay.server.gateway.Members;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.statemachine.command.Command;
@@ -50,7 +50,8 @@ class SpaceTest {
                 var gateway = member.gateway();
                 assertThat(client.write(client.newPut("key", "more")))
                         .isEqualTo(
-                                new Outcome.NotApplied(new Lost.Refused(Reason.DISK_FULL, null)));
+                                new Outcome.NotApplied(
+                                        new ProposalFailure.Refused(Reason.DISK_FULL, null)));
                 var delete = Client.delete(gateway.newId(), gateway.since(), "key");
                 assertThat(client.apply(delete).verdict()).isNotInstanceOf(Verdict.Failed.class);
             }

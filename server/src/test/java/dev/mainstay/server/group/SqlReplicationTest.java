@@ -7,32 +7,32 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.consensus.MemberId;
-import dev.mainstay.consensus.Offer;
+import dev.mainstay.server.cluster.DigestCheck;
+import dev.mainstay.server.cluster.EventLog;
+import dev.mainstay.server.cluster.LogStatistics;
+import dev.mainstay.server.cluster.NodeCluster;
 import dev.mainstay.server.gateway.FormatGate;
 import dev.mainstay.server.pgwire.PgPort;
-import dev.mainstay.server.route.LeaderDesk;
-import dev.mainstay.server.session.Chronicle;
-import dev.mainstay.server.session.CommitTimes;
-import dev.mainstay.server.session.Comparison;
-import dev.mainstay.server.session.NodeCluster;
-import dev.mainstay.server.session.NodeReplica;
-import dev.mainstay.server.session.Promises;
-import dev.mainstay.server.session.Vitals;
+import dev.mainstay.server.sql.commit.AsyncCommitTracker;
+import dev.mainstay.server.sql.commit.CommitTimes;
+import dev.mainstay.server.sql.commit.GatewayStore;
+import dev.mainstay.server.sql.remote.RemoteSessionService;
 import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.session.Cluster;
+import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.StandbyNames;
-import dev.mainstay.sql.txn.Copies;
-import dev.mainstay.sql.txn.EarlyCommits;
-import dev.mainstay.sql.txn.EarlyCommits.Author;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.Replica;
+import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.SessionAsyncCommits;
+import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
 import dev.mainstay.sql.txn.StoreDatabase;
+import dev.mainstay.sql.txn.SyncStandbyRule;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
@@ -89,12 +89,12 @@ class SqlReplicationTest {
     }
 
     /// As a node's SQL does for the others.
-    private static NodeCluster serve(LiveMember member, NodeReplica replica) {
+    private static NodeCluster serve(LiveMember member, GatewayStore replica) {
         var cluster = cluster(member);
         var answers = cluster.answers(replica.replay(), () -> false, _ -> new byte[1]);
         member.desk()
                 .open(
-                        new LeaderDesk.Service(
+                        new RemoteSessionService.Service(
                                 new StoreDatabase(replica).locks(),
                                 question -> question,
                                 () -> {},
@@ -112,8 +112,8 @@ class SqlReplicationTest {
     }
 
     /// By the members' ids.
-    private static Map<MemberId, NodeReplica> serveAll() throws IOException {
-        var replicas = new HashMap<MemberId, NodeReplica>();
+    private static Map<MemberId, GatewayStore> serveAll() throws IOException {
+        var replicas = new HashMap<MemberId, GatewayStore>();
         for (var member : members.running()) {
             var replica = replica(member, Client.PATIENCE);
             serve(member, replica);
@@ -127,13 +127,15 @@ class SqlReplicationTest {
         members.close();
     }
 
-    private static NodeReplica replica(LiveMember member, Duration patience) throws IOException {
-        return replica(member, new Promises(member.gateway(), root.resolve("none")), patience);
+    private static GatewayStore replica(LiveMember member, Duration patience) throws IOException {
+        return replica(
+                member, new AsyncCommitTracker(member.gateway(), root.resolve("none")), patience);
     }
 
-    private static NodeReplica replica(LiveMember member, Promises promises, Duration patience) {
+    private static GatewayStore replica(
+            LiveMember member, AsyncCommitTracker promises, Duration patience) {
         var gateway = member.gateway();
-        return new NodeReplica(
+        return new GatewayStore(
                 gateway, new FormatGate(gateway), member.leader(), promises, patience);
     }
 
@@ -174,9 +176,9 @@ class SqlReplicationTest {
     void aMemberThatHoldsSomethingElse_getsTheStateOfTheOthers() throws Exception {
         var leader = members.awaitLeader();
         var wrong = members.followersOf(leader).getFirst();
-        var comparisons = new ArrayList<Comparison>();
+        var comparisons = new ArrayList<DigestCheck>();
         for (var member : members.running()) {
-            comparisons.add(new Comparison(member.gateway(), member.log()::renew));
+            comparisons.add(new DigestCheck(member.gateway(), member.log()::renew));
         }
         var at = wrong.store().position();
         var stray = new PutSetting(new TxnId(7, 7), at.revision(), "stray", new byte[] {1}, null);
@@ -194,7 +196,7 @@ class SqlReplicationTest {
                 () -> {
                     var asked = Thread.startVirtualThread(() -> ask(comparisons.getFirst()));
                     while (asked.isAlive()) {
-                        comparisons.forEach(Comparison::look);
+                        comparisons.forEach(DigestCheck::look);
                         seen.add(wrong.gateway().isDeviant());
                     }
                     return seen.contains(true)
@@ -265,7 +267,7 @@ class SqlReplicationTest {
         var old = members.awaitLeader();
         var others = members.followersOf(old);
         var files = root.resolve("promised" + first);
-        var replica = replica(old, new Promises(old.gateway(), files), Client.PATIENCE);
+        var replica = replica(old, new AsyncCommitTracker(old.gateway(), files), Client.PATIENCE);
         Await.until(
                 "it leads, and all can read what SQL writes",
                 () -> {
@@ -275,7 +277,7 @@ class SqlReplicationTest {
                                             .advance(_ -> Feature.NEWEST_FORMAT));
                     return replica.term() != 0 && new FormatGate(old.gateway()).allows(Feature.SQL);
                 });
-        var session = new EarlyCommits();
+        var session = new SessionAsyncCommits();
         var promised = new ArrayList<Long>();
         // What came before is through: only so many entries are under way at a time.
         clientOf(old).put(Client.newKey(), "value");
@@ -297,7 +299,7 @@ class SqlReplicationTest {
             boolean isThere = old.store().record(row(first + number)) != null;
             assertThat(isThere).isEqualTo(number < kept);
         }
-        var nextLife = new Promises(old.gateway(), files);
+        var nextLife = new AsyncCommitTracker(old.gateway(), files);
         Await.until(
                 "all can read what was lost",
                 () -> {
@@ -316,7 +318,7 @@ class SqlReplicationTest {
 
     /// @param promised gets the numbers of those that no majority had when they returned
     private static void commitEarly(
-            NodeReplica replica, EarlyCommits session, int first, List<Long> promised) {
+            GatewayStore replica, SessionAsyncCommits session, int first, List<Long> promised) {
         var database = new StoreDatabase(replica);
         long term = replica.term();
         for (int number = first; number < first + 3 && replica.term() == term; number++) {
@@ -340,12 +342,12 @@ class SqlReplicationTest {
     private static NodeCluster cluster(LiveMember member) {
         return new NodeCluster(
                 member.gateway(),
-                new Chronicle(member.gateway(), () -> -1, () -> Offer.NONE),
-                new Comparison(member.gateway(), () -> {}),
-                new Vitals(member.log()::gauges, Path.of(""), new CommitTimes()));
+                new EventLog(member.gateway(), () -> -1, () -> LeadershipOffer.NONE),
+                new DigestCheck(member.gateway(), () -> {}),
+                new LogStatistics(member.log()::gauges, Path.of(""), new CommitTimes()));
     }
 
-    private static void ask(Comparison comparison) {
+    private static void ask(DigestCheck comparison) {
         try {
             var _ = comparison.ask(Duration.ofSeconds(1));
         } catch (InterruptedException e) {
@@ -357,7 +359,7 @@ class SqlReplicationTest {
     void aFollowerIsPromoted_andAllSeeIt() throws Exception {
         var old = members.awaitLeader();
         var heir = members.followersOf(old).getFirst();
-        var chronicle = new Chronicle(heir.gateway(), () -> -1, () -> Offer.NONE);
+        var chronicle = new EventLog(heir.gateway(), () -> -1, () -> LeadershipOffer.NONE);
         var cluster = cluster(heir);
 
         Await.until(
@@ -387,7 +389,10 @@ class SqlReplicationTest {
                 () ->
                         members.followersOf(heir).stream()
                                 .allMatch(other ->
-                                        new Chronicle(other.gateway(), () -> -1, () -> Offer.NONE)
+                                        new EventLog(
+                                                        other.gateway(),
+                                                        () -> -1,
+                                                        () -> LeadershipOffer.NONE)
                                                 .all().stream()
                                                         .anyMatch(event ->
                                                                 event.member()
@@ -428,11 +433,11 @@ class SqlReplicationTest {
 
     /// Whether a commit would return after it has looked so often.
     private static boolean isCopied(
-            NodeReplica replica, String names, boolean isApplied, int looks) {
+            GatewayStore replica, String names, boolean isApplied, int looks) {
         var named = StandbyNames.parse(names);
         var left = new AtomicInteger(looks);
         return replica.awaitCopies(
-                new Copies(named.isAny(), named.count(), named::priority, isApplied),
+                new SyncStandbyRule(named.isAny(), named.count(), named::priority, isApplied),
                 () -> left.decrementAndGet() > 0);
     }
 
@@ -527,7 +532,8 @@ class SqlReplicationTest {
                     });
             var id = new TxnId(0, replica.newId());
             List<Write> writes = List.of(new Write.Put(Key.wrap(row(number)), new byte[] {1}));
-            var effects = new Replica.Effects(id, 0, 0, writes, List.of(), List.of(), null, 200);
+            var effects =
+                    new ReplicatedStore.Effects(id, 0, 0, writes, List.of(), List.of(), null, 200);
             members.isolate(old);
 
             var failure =
@@ -537,7 +543,7 @@ class SqlReplicationTest {
             // Their patience is an hour.
             assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.open(Recency.STRICT));
             var later =
-                    new Replica.Effects(
+                    new ReplicatedStore.Effects(
                             new TxnId(0, replica.newId()),
                             0,
                             0,

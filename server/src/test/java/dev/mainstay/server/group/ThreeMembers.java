@@ -3,12 +3,14 @@ package dev.mainstay.server.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.CannotStartException;
 import dev.mainstay.consensus.Firewall;
 import dev.mainstay.consensus.Identity;
 import dev.mainstay.consensus.LogOperationException;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.consensus.ratis.LocalGroup;
+import dev.mainstay.statemachine.Digest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +62,7 @@ final class ThreeMembers implements AutoCloseable {
     }
 
     private LiveMember board(LocalGroup.Node node, Identity identity, LiveMember.Fittings fittings)
-            throws java.io.IOException, dev.mainstay.consensus.CannotStartException {
+            throws java.io.IOException, CannotStartException {
         var life = new LiveMember(node, identity, wires, fittings);
         lives.put(node.id(), life);
         return life;
@@ -198,7 +200,7 @@ final class ThreeMembers implements AutoCloseable {
     }
 
     private static boolean areEqual(List<LiveMember> members) {
-        var digests = new ArrayList<dev.mainstay.statemachine.Digest>();
+        var digests = new ArrayList<Digest>();
         for (var member : members) {
             digests.add(member.digest());
         }

@@ -5,7 +5,7 @@ import static dev.mainstay.server.group.ThreeMembers.clientOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.Await;
-import dev.mainstay.consensus.Lost;
+import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Outcome;
 import dev.mainstay.statemachine.apply.KvReplay;
 import dev.mainstay.statemachine.command.Command;
@@ -122,7 +122,7 @@ class WritesTest {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
                         Outcome.NotApplied.class,
-                        n -> assertThat(n.why()).isInstanceOf(Lost.Refused.class));
+                        n -> assertThat(n.why()).isInstanceOf(ProposalFailure.Refused.class));
         members.firewall().heal();
         assertThat(clientOf(former).get(key)).isNull();
     }
@@ -142,7 +142,7 @@ class WritesTest {
         assertThat(outcome)
                 .isInstanceOfSatisfying(
                         Outcome.NotApplied.class,
-                        n -> assertThat(n.why()).isInstanceOf(Lost.Unknown.class));
+                        n -> assertThat(n.why()).isInstanceOf(ProposalFailure.Unknown.class));
         members.awaitLeaderOtherThan(leader);
         members.firewall().heal();
         Client.revision(client.apply(command));

@@ -386,18 +386,18 @@ class AuthServiceTest {
     void aUserOfAnEarlierRelease_keepsThePassword_untilItIsChanged() throws Rejection {
         var own = ScramSecret.of("own").text();
         var stored = Accounts.NONE.withUser(user("al", own));
-        var before = new JointAccounts(stored, Map.of("al", role(7, "sql")));
+        var before = new MergedAccounts(stored, Map.of("al", role(7, "sql")));
         assertThat(before.isIncomplete()).isTrue();
         var linked = before.complete();
 
-        var same = new JointAccounts(linked, Map.of("al", role(7, "sql")));
+        var same = new MergedAccounts(linked, Map.of("al", role(7, "sql")));
         assertThat(same.isIncomplete()).isFalse();
         assertThat(same.accounts().user("al")).isEqualTo(user("al", own));
-        var changed = new JointAccounts(linked, Map.of("al", role(7, "new")));
+        var changed = new MergedAccounts(linked, Map.of("al", role(7, "new")));
         assertThat(changed.accounts().user("al")).isEqualTo(user("al", "new"));
-        var another = new JointAccounts(linked, Map.of("al", role(8, "")));
+        var another = new MergedAccounts(linked, Map.of("al", role(8, "")));
         assertThat(another.accounts().users()).isEmpty();
-        assertThat(AccountBook.decode(AccountBook.encode(linked))).isEqualTo(linked);
+        assertThat(AccountStore.decode(AccountStore.encode(linked))).isEqualTo(linked);
     }
 
     private static User user(String name, String secret) {
@@ -412,6 +412,6 @@ class AuthServiceTest {
     void whatIsStored_isReadAgain() throws Rejection {
         var accounts = Accounts.NONE.withRole("r");
 
-        assertThat(AccountBook.decode(AccountBook.encode(accounts))).isEqualTo(accounts);
+        assertThat(AccountStore.decode(AccountStore.encode(accounts))).isEqualTo(accounts);
     }
 }

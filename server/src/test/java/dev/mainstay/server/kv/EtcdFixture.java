@@ -21,8 +21,8 @@ import dev.mainstay.client.proto.ResponseHeader;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.kv.json.JsonGateway;
 import dev.mainstay.server.kv.json.PortUnification;
-import dev.mainstay.server.security.Attempts;
-import dev.mainstay.server.security.Doorkeeper;
+import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.LoginThrottle;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -61,9 +61,9 @@ final class EtcdFixture implements AutoCloseable {
                     sql,
                     LIMITS,
                     () ->
-                            new Snapshots.Made(
+                            new SnapshotSource.Made(
                                     Files.write(Files.createTempFile("made", ".db"), SNAPSHOT), 52),
-                    new Doorkeeper(new Attempts(), null, true, null, null));
+                    new Authenticators(new LoginThrottle(), null, true, null, null));
     private final Server server;
     final ManagedChannel channel;
 

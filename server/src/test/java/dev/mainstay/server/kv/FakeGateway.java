@@ -3,12 +3,12 @@ package dev.mainstay.server.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.consensus.LogIndex;
-import dev.mainstay.consensus.Lost;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.consensus.Role;
-import dev.mainstay.consensus.Standing;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Leases;
 import dev.mainstay.server.gateway.Outcome;
@@ -93,7 +93,7 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
 
     sealed interface Fate {
 
-        record IsLost(Lost lost) implements Fate {}
+        record IsLost(ProposalFailure lost) implements Fate {}
 
         /// Nobody knows the id any more.
         record IsExpired() implements Fate {}
@@ -228,11 +228,11 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
     }
 
     @Override
-    public Standing standing() {
+    public MemberStatus standing() {
         var at = new LogIndex(Math.max(index, 0));
         var leader = hasLeader ? (isLeader ? SELF : OTHER) : null;
         var role = hasLeader && isLeader ? Role.LEADER : Role.FOLLOWER;
-        return new Standing(SELF, role, term, isLeader, leader, at, at, at, at);
+        return new MemberStatus(SELF, role, term, isLeader, leader, at, at, at, at);
     }
 
     @Override

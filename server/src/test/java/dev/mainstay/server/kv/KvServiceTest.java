@@ -17,7 +17,7 @@ import dev.mainstay.client.proto.RangeResponse;
 import dev.mainstay.client.proto.RequestOp;
 import dev.mainstay.client.proto.TxnRequest;
 import dev.mainstay.client.proto.TxnResponse;
-import dev.mainstay.consensus.Lost;
+import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.server.gateway.Readiness;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -333,8 +333,9 @@ class KvServiceTest {
 
     @Test
     void lostWrites_haveEtcdsWords() {
-        for (var reason : Lost.Reason.values()) {
-            etcd.gateway.next(new FakeGateway.Fate.IsLost(new Lost.Refused(reason, null)));
+        for (var reason : ProposalFailure.Reason.values()) {
+            etcd.gateway.next(
+                    new FakeGateway.Fate.IsLost(new ProposalFailure.Refused(reason, null)));
             assertThat(error(() -> etcd.put("a", "1")))
                     .isEqualTo(
                             switch (reason) {
@@ -345,7 +346,7 @@ class KvServiceTest {
                                 case SHUTTING_DOWN -> "14 etcdserver: server stopped";
                                 case TOO_LARGE -> "3 etcdserver: request is too large";
                             });
-            etcd.gateway.next(new FakeGateway.Fate.IsLost(new Lost.Unknown(reason)));
+            etcd.gateway.next(new FakeGateway.Fate.IsLost(new ProposalFailure.Unknown(reason)));
             assertThat(error(() -> etcd.put("a", "1")))
                     .startsWith("14 etcdserver: request timed out");
         }

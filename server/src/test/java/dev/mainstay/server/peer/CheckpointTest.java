@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.mainstay.consensus.LogHolds;
 import dev.mainstay.consensus.LogIndex;
-import dev.mainstay.server.StoreFiles;
 import dev.mainstay.server.group.Loop;
+import dev.mainstay.server.restore.StoreFiles;
 import dev.mainstay.statemachine.LeaseListener;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.command.Command;
@@ -61,8 +61,8 @@ class CheckpointTest {
     private final StoreFiles files =
             new StoreFiles(SMALL, new ChangeFeed(1 << 20), LeaseListener.NONE);
     private Store store;
-    private final LogHolds holds = new LogHolds(CheckpointShelf.KEPT);
-    private CheckpointShelf shelf;
+    private final LogHolds holds = new LogHolds(ServedCheckpoints.KEPT);
+    private ServedCheckpoints shelf;
     private long reserve;
     private Server server;
     private ManagedChannel channel;
@@ -156,7 +156,7 @@ class CheckpointTest {
             random.nextBytes(value);
             apply(i, value);
         }
-        shelf = new CheckpointShelf(root.resolve("outgoing"), () -> store, 0, loop, holds);
+        shelf = new ServedCheckpoints(root.resolve("outgoing"), () -> store, 0, loop, holds);
         var name = UUID.randomUUID().toString();
         server =
                 InProcessServerBuilder.forName(name)
@@ -455,7 +455,7 @@ class CheckpointTest {
                                     return result;
                                 });
         var outgoing = root.resolve("outgoing2");
-        var broken = new CheckpointShelf(outgoing, () -> unreadable, 0, loop, holds);
+        var broken = new ServedCheckpoints(outgoing, () -> unreadable, 0, loop, holds);
 
         assertThatThrownBy(() -> broken.open("")).isInstanceOf(StorageFailure.class);
 

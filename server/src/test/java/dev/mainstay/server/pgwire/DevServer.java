@@ -2,6 +2,7 @@ package dev.mainstay.server.pgwire;
 
 import dev.mainstay.sql.SqlEngine;
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public final class DevServer {
     private static Sessions sessions(MemoryReplica replica, int limit, List<String> followers) {
         var database = replica.newDatabase();
         var made = new CompletableFuture<Sessions>();
-        var engine = new SqlEngine(database, new OneNode(replica, followers, made::join));
+        var engine = new SqlEngine(database, new OneNodeCluster(replica, followers, made::join));
         replica.setCounting(engine::count);
         made.complete(new Sessions(database, new CatalogStore("n1"), engine, 0, limit));
         return made.join();

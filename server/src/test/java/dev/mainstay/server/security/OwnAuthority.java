@@ -9,16 +9,16 @@ import java.nio.file.Path;
 public final class OwnAuthority {
 
     private final Path folder;
-    private final Authority authority;
+    private final CertificateAuthority authority;
     private final Tls.Pems first;
 
     public OwnAuthority(Path folder) throws IOException {
         this.folder = folder;
-        authority = Authority.found(Files.createDirectories(folder));
+        authority = CertificateAuthority.found(Files.createDirectories(folder));
         first = authority.certify("n0", "127.0.0.1");
     }
 
-    public Authority authority() {
+    public CertificateAuthority authority() {
         return authority;
     }
 
@@ -27,10 +27,11 @@ public final class OwnAuthority {
     }
 
     public Tls.Pems member(String name) throws IOException {
-        var keys = Authority.newKeys();
+        var keys = CertificateAuthority.newKeys();
         var said = authority.vouch(name, "127.0.0.1", keys.getPublic().getEncoded());
         var directory = Files.createDirectory(folder.resolve(name));
-        return Authority.adopt(directory, said, keys.getPrivate()).certify(name, "127.0.0.1");
+        return CertificateAuthority.adopt(directory, said, keys.getPrivate())
+                .certify(name, "127.0.0.1");
     }
 
     public Tls.Pems client(String name) throws IOException {

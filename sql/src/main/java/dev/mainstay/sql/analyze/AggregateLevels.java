@@ -52,7 +52,7 @@ final class AggregateLevels {
                             SqlState.GROUPING_ERROR,
                             "outer-level aggregate cannot contain a lower-level variable in its"
                                     + " direct arguments")
-                    .at(Places.of(aggregate.direct()));
+                    .at(ExprLocations.of(aggregate.direct()));
         }
         if (lowestAggregate <= level) {
             throw new SqlException(

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// of the parameters.
 public final class Analyzer {
 
-    private final Analysis analysis;
+    private final AnalysisState analysis;
     private List<Integer> parameterTypes = List.of();
 
     public Analyzer(AnalyzerContext context) {
@@ -27,7 +27,7 @@ public final class Analyzer {
     }
 
     private Analyzer(AnalyzerContext context, boolean expandsViews) {
-        this.analysis = new Analysis(context, expandsViews);
+        this.analysis = new AnalysisState(context, expandsViews);
     }
 
     /// For queries that are stored or shown, and never planned. The views that they name are not
@@ -39,7 +39,7 @@ public final class Analyzer {
 
     public Query analyze(PreparableStmt statement) {
         return guarded(() -> {
-            var query = Statements.analyze(new Scope(analysis, null), statement);
+            var query = StatementAnalyzer.analyze(new QueryScope(analysis, null), statement);
             parameterTypes = analysis.parameters.settled();
             return query;
         });
@@ -47,12 +47,12 @@ public final class Analyzer {
 
     /// The query of a view.
     public Query readView(Relation view) {
-        return guarded(() -> Views.open(analysis, view));
+        return guarded(() -> ViewExpander.open(analysis, view));
     }
 
     /// The columns of a view that UPDATE can set, by number; null if its rows can't be changed.
     public @Nullable Set<Integer> writableColumns(Relation view) {
-        return TargetViews.writableColumns(analysis, view);
+        return UpdatableViews.writableColumns(analysis, view);
     }
 
     /// The types of `$1` and on, after [#analyze].
@@ -66,11 +66,12 @@ public final class Analyzer {
     public Expr analyzeExpression(
             Expression expression,
             @Nullable Relation relation,
-            ExpressionPlace place,
+            DdlExpressionKind place,
             int type,
             int typmod) {
         return guarded(() ->
-                StoredText.expression(analysis, relation, expression, place.kind(), type, typmod));
+                StoredExpressionAnalyzer.expression(
+                        analysis, relation, expression, place.kind(), type, typmod));
     }
 
     /// An expression in the code of a function. Null if it must run as a query, because it reads
@@ -81,13 +82,14 @@ public final class Analyzer {
     public @Nullable Expr analyzeCode(Expression expression, int type, int typmod) {
         return guarded(() ->
                         Optional.ofNullable(
-                                CodeExpressions.analyze(analysis, expression, type, typmod)))
+                                RoutineExpressionAnalyzer.analyze(
+                                        analysis, expression, type, typmod)))
                 .orElse(null);
     }
 
     /// Why rows of a view with this query can't be written as those of one table; null if they can.
     public static @Nullable String obstacleToWriting(Query view) {
-        var obstacle = TargetViews.obstacle(view);
+        var obstacle = UpdatableViews.obstacle(view);
         boolean hasColumn =
                 view.targets.stream().anyMatch(target -> target.expression() instanceof Expr.Var);
         return obstacle != null || hasColumn ? obstacle : "Views that have no updatable columns";
@@ -95,13 +97,13 @@ public final class Analyzer {
 
     /// The condition of a trigger: over the columns of `old`, entry 1, and `new`, entry 2.
     public Expr triggerCondition(Expression written, Relation table) {
-        return guarded(() -> StoredText.triggerCondition(analysis, table, written));
+        return guarded(() -> StoredExpressionAnalyzer.triggerCondition(analysis, table, written));
     }
 
     /// As [#triggerCondition], of SQL that a descriptor keeps.
     public Expr readTriggerCondition(String sql, Relation table) {
         return guarded(() ->
-                StoredText.triggerCondition(
+                StoredExpressionAnalyzer.triggerCondition(
                         analysis.ofStoredText(), table, Parser.parseExpression(sql)));
     }
 
@@ -109,13 +111,13 @@ public final class Analyzer {
     public boolean canAssign(int from, int to) {
         var value = new Expr.Param(1, false, from, -1, 0);
         return from == to
-                || analysis.coercions.toTarget(value, to, -1, Manner.assignment(0)) != null;
+                || analysis.coercions.toTarget(value, to, -1, CoercionMode.assignment(0)) != null;
     }
 
     /// The first argument, which is of type `from`, fitted to another one as [#analyzeCode] does.
     public Expr conversion(int from, int to, int typmod) {
         return guarded(() ->
-                CodeExpressions.convert(
+                RoutineExpressionAnalyzer.convert(
                         analysis, new Expr.Param(1, false, from, -1, 0), to, typmod));
     }
 
@@ -123,27 +125,39 @@ public final class Analyzer {
     ///
     /// @param steps subscripts and fields that lead to the place
     public Expr store(Expr container, String name, List<Indirection> steps, Expression value) {
-        return guarded(() -> CodeExpressions.store(analysis, container, name, steps, value));
+        return guarded(
+                () -> RoutineExpressionAnalyzer.store(analysis, container, name, steps, value));
     }
 
     /// As [#analyzeExpression], of SQL that a descriptor keeps: its names are looked up in
     /// `pg_catalog` only.
     public Expr readExpression(
-            String sql, @Nullable Relation relation, ExpressionPlace place, int type, int typmod) {
-        return guarded(
-                () -> StoredText.expression(analysis, relation, sql, place.kind(), type, typmod));
+            String sql,
+            @Nullable Relation relation,
+            DdlExpressionKind place,
+            int type,
+            int typmod) {
+        return guarded(() ->
+                StoredExpressionAnalyzer.expression(
+                        analysis, relation, sql, place.kind(), type, typmod));
     }
 
     /// A domain's check, in which VALUE is an [Expr.CaseValue].
     public Expr readDomainCheck(String sql, int type, int typmod) {
-        return guarded(() -> Unplaced.of(StoredText.domainCheck(analysis, sql, type, typmod)));
+        return guarded(() ->
+                LocationStripper.of(
+                        StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod)));
     }
 
     /// As [#readExpression], to be written as text again: it still knows how casts were written.
     public Expr reread(
-            String sql, @Nullable Relation relation, ExpressionPlace place, int type, int typmod) {
+            String sql,
+            @Nullable Relation relation,
+            DdlExpressionKind place,
+            int type,
+            int typmod) {
         return guarded(() ->
-                StoredText.expression(
+                StoredExpressionAnalyzer.expression(
                         analysis.ofStoredText(),
                         relation,
                         Parser.parseExpression(sql),
@@ -154,14 +168,14 @@ public final class Analyzer {
 
     /// As [#readDomainCheck], to be written as text again.
     public Expr rereadDomainCheck(String sql, int type, int typmod) {
-        return guarded(() -> StoredText.domainCheck(analysis, sql, type, typmod));
+        return guarded(() -> StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod));
     }
 
     /// A value converted for a column, as assignments do it.
     public Expr assigned(Expr value, Relation.Column column) {
         var converted =
                 analysis.coercions.toTarget(
-                        value, column.type(), column.typmod(), Manner.assignment(0));
+                        value, column.type(), column.typmod(), CoercionMode.assignment(0));
         if (converted == null) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,
@@ -177,7 +191,7 @@ public final class Analyzer {
     /// What a column gets where nothing is said: by its own default, its sequence or its domain;
     /// null for NULL.
     public @Nullable Expr defaultOf(Relation relation, Relation.Column column) {
-        return guarded(() -> Optional.ofNullable(Defaults.of(analysis, relation, column)))
+        return guarded(() -> Optional.ofNullable(ColumnDefaults.of(analysis, relation, column)))
                 .orElse(null);
     }
 

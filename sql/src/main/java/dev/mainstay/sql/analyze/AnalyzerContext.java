@@ -18,7 +18,7 @@ public record AnalyzerContext(
         CatalogView catalog,
         Formats formats,
         @Nullable List<Integer> parameterTypes,
-        @Nullable Variables variables,
+        @Nullable VariableResolver variables,
         IntConsumer schemas,
         IntConsumer relations) {
 
@@ -26,7 +26,7 @@ public record AnalyzerContext(
             CatalogView catalog,
             Formats formats,
             @Nullable List<Integer> parameterTypes,
-            @Nullable Variables variables) {
+            @Nullable VariableResolver variables) {
         this(catalog, formats, parameterTypes, variables, _ -> {}, _ -> {});
     }
 

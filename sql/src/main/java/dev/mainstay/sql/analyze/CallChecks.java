@@ -3,6 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
 
@@ -12,21 +13,21 @@ final class CallChecks {
 
     private CallChecks() {}
 
-    static void check(Scope scope, FunctionCalls.Resolved call) {
+    static void check(QueryScope scope, FunctionCallAnalyzer.Resolved call) {
         var written = call.written();
         var name = call.name();
         switch (call.procedure().kind()) {
-            case 'a' -> aggregate(call, written, name);
-            case 'w' -> window(written, name);
-            case 'p' ->
+            case AGGREGATE -> aggregate(call, written, name);
+            case WINDOW -> window(written, name);
+            case PROCEDURE ->
                     throw wrong(signature(scope, call) + " is a procedure", written)
                             .withHint("To call a procedure, use CALL.");
-            default -> plain(written);
+            case FUNCTION -> plain(written);
         }
     }
 
-    static void procedure(Scope scope, FunctionCalls.Resolved call) {
-        if (call.procedure().kind() != 'p') {
+    static void procedure(QueryScope scope, FunctionCallAnalyzer.Resolved call) {
+        if (call.procedure().kind() != RoutineKind.PROCEDURE) {
             throw new SqlException(
                             SqlState.WRONG_OBJECT_TYPE,
                             signature(scope, call) + " is not a procedure")
@@ -35,7 +36,7 @@ final class CallChecks {
         }
     }
 
-    private static String signature(Scope scope, FunctionCalls.Resolved call) {
+    private static String signature(QueryScope scope, FunctionCallAnalyzer.Resolved call) {
         return signature(scope, call.written(), call.arguments(), List.of());
     }
 
@@ -67,8 +68,9 @@ final class CallChecks {
         }
     }
 
-    private static void aggregate(FunctionCalls.Resolved call, FuncCall written, String name) {
-        boolean isOrderedSet = OrderedSets.isOne(call.procedure());
+    private static void aggregate(
+            FunctionCallAnalyzer.Resolved call, FuncCall written, String name) {
+        boolean isOrderedSet = OrderedSetAnalyzer.isOne(call.procedure());
         if (isOrderedSet) {
             if (!written.aggWithinGroup()) {
                 throw wrong("WITHIN GROUP is required for ordered-set aggregate " + name, written);
@@ -123,7 +125,7 @@ final class CallChecks {
     }
 
     static SqlException ambiguous(
-            Scope scope, FuncCall call, List<Expr> arguments, List<String> names) {
+            QueryScope scope, FuncCall call, List<Expr> arguments, List<String> names) {
         return new SqlException(
                         SqlState.AMBIGUOUS_FUNCTION,
                         "function " + signature(scope, call, arguments, names) + " is not unique")
@@ -133,7 +135,7 @@ final class CallChecks {
     }
 
     static SqlException missing(
-            Scope scope, FuncCall call, List<Expr> arguments, List<String> names) {
+            QueryScope scope, FuncCall call, List<Expr> arguments, List<String> names) {
         boolean isMisplaced = call.aggOrder().size() > 1 && !call.aggWithinGroup();
         var kind = call.equals(scope.analysis.procedureCall) ? "procedure" : "function";
         return new SqlException(
@@ -151,7 +153,7 @@ final class CallChecks {
     }
 
     private static String signature(
-            Scope scope, FuncCall call, List<Expr> arguments, List<String> names) {
+            QueryScope scope, FuncCall call, List<Expr> arguments, List<String> names) {
         var text = new StringBuilder(String.join(".", call.funcname())).append('(');
         int positional = arguments.size() - names.size();
         for (int i = 0; i < arguments.size(); i++) {

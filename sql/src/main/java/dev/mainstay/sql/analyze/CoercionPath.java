@@ -1,6 +1,8 @@
 package dev.mainstay.sql.analyze;
 
-import dev.mainstay.sql.function.Casts;
+import dev.mainstay.sql.function.BuiltInCasts;
+import dev.mainstay.sql.kind.CastContext;
+import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.type.Oids;
 
 /// How a value of one type becomes one of another.
@@ -46,20 +48,20 @@ record CoercionPath(Way way, int function) {
         if (to == from) {
             return RELABEL;
         }
-        var cast = Casts.of(from, to);
+        var cast = BuiltInCasts.of(from, to);
         if (cast != null) {
             return context.compareTo(needed(cast.context())) < 0
                     ? NONE
                     : switch (cast.method()) {
-                        case 'f' ->
+                        case FUNCTION ->
                                 // An oid is wider than the four bytes that the function gives.
                                 from == Oids.INT2
                                                 && cast.function() == INT4_OF_INT2
                                                 && to != Oids.INT4
                                         ? VIA_OID
                                         : new CoercionPath(Way.FUNCTION, cast.function());
-                        case 'i' -> VIA_TEXT;
-                        default -> from == Oids.INT4 || to == Oids.INT4 ? VIA_OID : RELABEL;
+                        case INOUT -> VIA_TEXT;
+                        case BINARY -> from == Oids.INT4 || to == Oids.INT4 ? VIA_OID : RELABEL;
                     };
         }
         if (to != Oids.OIDVECTOR && to != Oids.INT2VECTOR) {
@@ -71,16 +73,17 @@ record CoercionPath(Way way, int function) {
                 return ARRAY;
             }
         }
-        boolean isToText = context != Context.IMPLICIT && types.category(to) == 'S';
-        boolean isFromText = context == Context.EXPLICIT && types.category(from) == 'S';
+        boolean isToText = context != Context.IMPLICIT && types.category(to) == TypeCategory.STRING;
+        boolean isFromText =
+                context == Context.EXPLICIT && types.category(from) == TypeCategory.STRING;
         return isToText || isFromText ? VIA_TEXT : NONE;
     }
 
-    private static Context needed(char castContext) {
+    private static Context needed(CastContext castContext) {
         return switch (castContext) {
-            case 'i' -> Context.IMPLICIT;
-            case 'a' -> Context.ASSIGNMENT;
-            default -> Context.EXPLICIT;
+            case IMPLICIT -> Context.IMPLICIT;
+            case ASSIGNMENT -> Context.ASSIGNMENT;
+            case EXPLICIT -> Context.EXPLICIT;
         };
     }
 
@@ -88,7 +91,7 @@ record CoercionPath(Way way, int function) {
     static CoercionPath forTypmod(TypeCatalog types, int type) {
         int element = types.element(type);
         int base = element == 0 ? type : element;
-        var cast = Casts.of(base, base);
+        var cast = BuiltInCasts.of(base, base);
         if (cast == null || cast.function() == 0) {
             return NONE;
         }

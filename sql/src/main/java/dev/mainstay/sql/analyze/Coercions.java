@@ -3,7 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.Procedures;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
 import dev.mainstay.sql.type.Oids;
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// Converts expressions to the types that are asked for.
 final class Coercions {
 
-    private final Analysis analysis;
+    private final AnalysisState analysis;
     private final TypeCatalog types;
 
-    Coercions(Analysis analysis) {
+    Coercions(AnalysisState analysis) {
         this.analysis = analysis;
         this.types = analysis.types;
     }
@@ -54,7 +54,7 @@ final class Coercions {
     }
 
     /// The expression as `target` with its typmod, or null if that cannot be.
-    @Nullable Expr toTarget(Expr expression, int target, int typmod, Manner manner) {
+    @Nullable Expr toTarget(Expr expression, int target, int typmod, CoercionMode manner) {
         int source = expression.type();
         if (!canCoerce(source, target, manner.context())) {
             return null;
@@ -64,7 +64,7 @@ final class Coercions {
     }
 
     /// For what [#canCoerce] has allowed. Does not yet fit the value to `typmod`.
-    Expr toType(Expr expression, int target, int typmod, Manner manner) {
+    Expr toType(Expr expression, int target, int typmod, CoercionMode manner) {
         int source = expression.type();
         if (source == target) {
             return expression;
@@ -106,7 +106,7 @@ final class Coercions {
     }
 
     /// A literal's text becomes a value of the type that it turned out to have.
-    private Expr literal(Expr.Const constant, int target, int typmod, Manner manner) {
+    private Expr literal(Expr.Const constant, int target, int typmod, CoercionMode manner) {
         int base = types.base(target);
         int baseTypmod = types.baseTypmod(target, typmod);
         // Only intervals need to know the fields while they are read; all else is fitted after.
@@ -119,7 +119,7 @@ final class Coercions {
         return base == target ? result : toDomain(result, base, baseTypmod, target, manner);
     }
 
-    private Expr convert(Expr expression, int target, int typmod, Manner manner) {
+    private Expr convert(Expr expression, int target, int typmod, CoercionMode manner) {
         int source = expression.type();
         var path = CoercionPath.find(types, target, source, manner.context());
         if (path.way() == CoercionPath.Way.RELABEL) {
@@ -150,7 +150,7 @@ final class Coercions {
 
     /// Checks the constraints of domain `target`; answers the expression itself if it is none.
     private Expr toDomain(
-            Expr expression, int knownBase, int knownTypmod, int target, Manner manner) {
+            Expr expression, int knownBase, int knownTypmod, int target, CoercionMode manner) {
         int base = knownBase == 0 ? types.base(target) : knownBase;
         if (base == target) {
             return expression;
@@ -161,7 +161,7 @@ final class Coercions {
     }
 
     /// Fits a value that has its type already to the type's length or precision.
-    Expr toTypmod(Expr expression, int target, int typmod, Manner manner) {
+    Expr toTypmod(Expr expression, int target, int typmod, CoercionMode manner) {
         if (typmod == expression.typmod()) {
             return expression;
         }
@@ -175,7 +175,8 @@ final class Coercions {
                 : new Expr.Relabel(expression, target, typmod, manner.form(), manner.location());
     }
 
-    private Expr apply(CoercionPath path, Expr expression, int target, int typmod, Manner manner) {
+    private Expr apply(
+            CoercionPath path, Expr expression, int target, int typmod, CoercionMode manner) {
         return switch (path.way()) {
             case FUNCTION -> callCast(path.function(), expression, target, typmod, manner);
             case ARRAY -> eachElement(expression, target, typmod, manner);
@@ -187,7 +188,7 @@ final class Coercions {
         };
     }
 
-    private static Expr viaOid(Expr expression, int target, Manner manner) {
+    private static Expr viaOid(Expr expression, int target, CoercionMode manner) {
         if (expression instanceof Expr.Const constant
                 && constant.value() instanceof Integer value) {
             long oid = Integer.toUnsignedLong(value);
@@ -207,8 +208,9 @@ final class Coercions {
     }
 
     /// Casts take the value, and those that want them the typmod and whether the cast is explicit.
-    private Expr callCast(int function, Expr expression, int target, int typmod, Manner manner) {
-        var procedure = Procedures.get(function);
+    private Expr callCast(
+            int function, Expr expression, int target, int typmod, CoercionMode manner) {
+        var procedure = BuiltInProcedures.get(function);
         int parameters = procedure.argumentTypes().size();
         var length = new Expr.Const(Oids.INT4, -1, typmod, 0);
         var isExplicit = new Expr.Const(Oids.BOOL, -1, manner.context() == Context.EXPLICIT, 0);
@@ -223,7 +225,7 @@ final class Coercions {
                 function, target, shown, manner.form(), arguments, manner.location());
     }
 
-    private Expr eachElement(Expr expression, int target, int typmod, Manner manner) {
+    private Expr eachElement(Expr expression, int target, int typmod, CoercionMode manner) {
         int source = types.baseElement(expression.type());
         var element = new Expr.CaseValue(source, expression.typmod());
         var converted = toTarget(element, types.element(target), typmod, manner);
@@ -247,7 +249,7 @@ final class Coercions {
     Expr toSpecific(Expr expression, int target, String construct) {
         var result = expression;
         if (expression.type() != target) {
-            result = toTarget(expression, target, -1, Manner.assignment(0));
+            result = toTarget(expression, target, -1, CoercionMode.assignment(0));
             if (result == null) {
                 throw new SqlException(
                                 SqlState.DATATYPE_MISMATCH,
@@ -256,14 +258,14 @@ final class Coercions {
                                                 construct,
                                                 types.name(target),
                                                 types.name(expression.type())))
-                        .at(Places.of(expression));
+                        .at(ExprLocations.of(expression));
             }
         }
-        if (SetReturning.isIn(result)) {
+        if (SetReturningCalls.isIn(result)) {
             throw new SqlException(
                             SqlState.DATATYPE_MISMATCH,
                             "argument of " + construct + " must not return a set")
-                    .at(Places.of(expression));
+                    .at(ExprLocations.of(expression));
         }
         return result;
     }

@@ -3,7 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.seed.Seed;
-import dev.mainstay.sql.type.Identifiers;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class Collations {
     static @Nullable String name(int oid) {
         for (var entry : BY_NAME.entrySet()) {
             if (entry.getValue() == oid) {
-                return Identifiers.quote(entry.getKey());
+                return IdentifierQuoting.quote(entry.getKey());
             }
         }
         return null;

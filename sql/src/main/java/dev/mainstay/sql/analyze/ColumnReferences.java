@@ -17,14 +17,14 @@ final class ColumnReferences {
 
     private ColumnReferences() {}
 
-    static Expr analyze(Scope scope, ColumnRef reference) {
+    static Expr analyze(QueryScope scope, ColumnRef reference) {
         var variables = scope.analysis.context.variables();
         return variables == null
                 ? column(scope, reference)
                 : VariableReferences.analyze(scope, reference, variables);
     }
 
-    static Expr column(Scope scope, ColumnRef reference) {
+    static Expr column(QueryScope scope, ColumnRef reference) {
         int location = reference.location() + 1;
         if (scope.kind == ExpressionKind.DEFAULT) {
             throw new SqlException(
@@ -44,34 +44,34 @@ final class ColumnReferences {
         }
         var schema = last > 1 ? names.get(last - 2) : null;
         var table = names.get(last - 1);
-        var found = Names.table(scope, schema, table, location);
+        var found = ColumnLookup.table(scope, schema, table, location);
         if (found == null) {
-            throw MissingNames.table(scope, schema, table, location);
+            throw UnknownNameErrors.table(scope, schema, table, location);
         }
         var item = found.item();
-        var column = Names.columnOf(scope, item, found.levelsUp(), name, location);
+        var column = ColumnLookup.columnOf(scope, item, found.levelsUp(), name, location);
         if (column != null) {
             return column;
         }
         // `t.f` may be written for `f(t)`.
         var row = wholeRow(scope, item, found.levelsUp(), location);
-        var call = FunctionCalls.ofRow(scope, name, row, location);
+        var call = FunctionCallAnalyzer.ofRow(scope, name, row, location);
         if (call != null) {
             return call;
         }
-        throw MissingNames.column(scope, table, name, location);
+        throw UnknownNameErrors.column(scope, table, name, location);
     }
 
     /// `table.*` as a value.
-    private static Expr wholeRow(Scope scope, List<String> names, int location) {
+    private static Expr wholeRow(QueryScope scope, List<String> names, int location) {
         if (names.isEmpty()) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at or near \"*\"")
                     .at(location);
         }
         var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
-        var found = Names.table(scope, schema, names.getLast(), location);
+        var found = ColumnLookup.table(scope, schema, names.getLast(), location);
         if (found == null) {
-            throw MissingNames.table(scope, schema, names.getLast(), location);
+            throw UnknownNameErrors.table(scope, schema, names.getLast(), location);
         }
         return wholeRow(scope, found.item(), found.levelsUp(), location);
     }
@@ -93,37 +93,37 @@ final class ColumnReferences {
         }
     }
 
-    private static Expr unqualified(Scope scope, String name, int location) {
+    private static Expr unqualified(QueryScope scope, String name, int location) {
         var domainValue = scope.domainValue;
         if (domainValue != null && name.equals("value")) {
             return domainValue;
         }
-        var column = Names.column(scope, name, false, location);
+        var column = ColumnLookup.column(scope, name, false, location);
         if (column != null) {
             return column;
         }
-        var found = Names.table(scope, null, name, location);
+        var found = ColumnLookup.table(scope, null, name, location);
         if (found != null) {
             return wholeRow(scope, found.item(), found.levelsUp(), location);
         }
-        throw MissingNames.column(scope, null, name, location);
+        throw UnknownNameErrors.column(scope, null, name, location);
     }
 
     /// The row that a table's name stands for; a function that gives plain values is its value.
-    static Expr wholeRow(Scope scope, NamespaceItem item, int levelsUp, int location) {
+    static Expr wholeRow(QueryScope scope, NamespaceItem item, int levelsUp, int location) {
         var range = item.range();
         if (range instanceof RangeEntry.Subquery
                 && scope.up(levelsUp).entry(item.entry()) instanceof RangeEntry.Table) {
             // A view that is written: its row is made of the table's.
             List<Expr> fields = new ArrayList<>();
-            item.columns().forEach(c -> fields.add(Names.variable(c, levelsUp, location)));
+            item.columns().forEach(c -> fields.add(ColumnLookup.variable(c, levelsUp, location)));
             return new Expr.Row(rowType(scope, range), fields, item.names(), location);
         }
         if (range instanceof RangeEntry.Join join
                 && item.columns().size() < join.columns().size()) {
             // The alias of USING names the merged columns only.
             List<Expr> fields = new ArrayList<>();
-            item.columns().forEach(c -> fields.add(Names.variable(c, levelsUp, location)));
+            item.columns().forEach(c -> fields.add(ColumnLookup.variable(c, levelsUp, location)));
             return new Expr.Row(Oids.RECORD, fields, item.names(), location);
         }
         if (range instanceof RangeEntry.Function function
@@ -139,7 +139,7 @@ final class ColumnReferences {
     }
 
     private static Expr rowVariable(
-            Scope scope, NamespaceItem item, int type, int levelsUp, int location) {
+            QueryScope scope, NamespaceItem item, int type, int levelsUp, int location) {
         var row = new Expr.Var(item.entry(), 0, type, -1, levelsUp, location);
         if (type == Oids.RECORD) {
             scope.analysis.wholeRows.put(row, item);
@@ -147,7 +147,7 @@ final class ColumnReferences {
         return row;
     }
 
-    private static int rowType(Scope scope, RangeEntry range) {
+    private static int rowType(QueryScope scope, RangeEntry range) {
         int relation =
                 switch (range) {
                     case RangeEntry.Table table -> table.relation();
@@ -159,11 +159,12 @@ final class ColumnReferences {
     }
 
     /// The error for `(row).name`, where there is no such field.
-    static SqlException missingField(Scope scope, Expr row, String name, @Nullable Integer at) {
-        int location = at == null ? Places.of(row) : at;
+    static SqlException missingField(
+            QueryScope scope, Expr row, String name, @Nullable Integer at) {
+        int location = at == null ? ExprLocations.of(row) : at;
         var types = scope.analysis.types;
         if (row instanceof Expr.Var variable && variable.attribute() == 0) {
-            Scope owner = scope;
+            QueryScope owner = scope;
             for (int i = 0; i < variable.levelsUp() && owner.parent != null; i++) {
                 owner = owner.parent;
             }

@@ -14,7 +14,7 @@ final class CommonType {
     private final TypeCatalog types;
     private final Coercions coercions;
 
-    CommonType(Analysis analysis) {
+    CommonType(AnalysisState analysis) {
         this.types = analysis.types;
         this.coercions = analysis.coercions;
     }
@@ -33,7 +33,7 @@ final class CommonType {
                                 SqlState.DATATYPE_MISMATCH,
                                 "%s types %s and %s cannot be matched"
                                         .formatted(construct, types.name(found), types.name(next)))
-                        .at(Places.of(expressions.get(i)));
+                        .at(ExprLocations.of(expressions.get(i)));
             }
             found = better(found, next);
         }
@@ -92,9 +92,9 @@ final class CommonType {
                                             construct,
                                             types.name(expression.type()),
                                             types.name(type)))
-                    .at(Places.of(expression));
+                    .at(ExprLocations.of(expression));
         }
-        return coercions.toType(expression, type, -1, Manner.IMPLICIT);
+        return coercions.toType(expression, type, -1, CoercionMode.IMPLICIT);
     }
 
     List<Expr> coerce(List<Expr> expressions, int type, String construct) {

@@ -20,7 +20,7 @@ final class CteItem {
     List<Integer> types = List.of();
     List<Integer> typmods = List.of();
     @Nullable Query query;
-    @Nullable Traversal traversal;
+    @Nullable SearchCycleAnalyzer traversal;
 
     CteItem(CommonTableExpr written) {
         this.written = written;

@@ -4,7 +4,9 @@ import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.analyze.CoercionPath.Way;
 import dev.mainstay.sql.function.Extensions;
 import dev.mainstay.sql.function.Procedure;
-import dev.mainstay.sql.function.Routines;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.TypeCategory;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -18,7 +20,7 @@ final class FunctionLookup {
     /// What a call turned out to be.
     sealed interface Found {
 
-        record Function(Procedure procedure, Candidate candidate) implements Found {}
+        record Function(Procedure procedure, OverloadCandidate candidate) implements Found {}
 
         /// `type(value)`: a conversion in the form of a call.
         record Conversion(int type) implements Found {}
@@ -31,9 +33,9 @@ final class FunctionLookup {
     private static final Found AMBIGUOUS = new Found.Ambiguous();
     private static final Found MISSING = new Found.Missing();
 
-    private final Analysis analysis;
+    private final AnalysisState analysis;
 
-    FunctionLookup(Analysis analysis) {
+    FunctionLookup(AnalysisState analysis) {
         this.analysis = analysis;
     }
 
@@ -59,14 +61,14 @@ final class FunctionLookup {
                     return conversion;
                 }
             }
-            var callable = CandidateChoice.callable(analysis, actual, count, candidates);
+            var callable = OverloadResolution.callable(analysis, actual, count, candidates);
             if (callable.isEmpty()) {
                 return MISSING;
             }
             best =
                     callable.size() == 1
                             ? callable.getFirst()
-                            : CandidateChoice.best(analysis, actual, count, callable);
+                            : OverloadResolution.best(analysis, actual, count, callable);
         }
         if (best == null || best.oid() == 0) {
             return AMBIGUOUS;
@@ -76,10 +78,11 @@ final class FunctionLookup {
             // VARIADIC marks the last argument, which must be the last parameter.
             return MISSING;
         }
-        return new Found.Function(Routines.get(analysis.catalog, best.oid()), best);
+        return new Found.Function(ProcedureCatalog.get(analysis.catalog, best.oid()), best);
     }
 
-    private static @Nullable Candidate exact(List<Candidate> candidates, int[] actual) {
+    private static @Nullable OverloadCandidate exact(
+            List<OverloadCandidate> candidates, int[] actual) {
         for (var candidate : candidates) {
             if (Arrays.equals(candidate.types(), 0, actual.length, actual, 0, actual.length)) {
                 return candidate;
@@ -94,7 +97,7 @@ final class FunctionLookup {
                         .filter(schema -> !analysis.isTemporary(schema))
                         .toList();
         var type = TypeResolver.find(name, analysis.catalog, schemas, location);
-        if (type == null || type.kind() == 'c') {
+        if (type == null || type.kind() == TypeKind.COMPOSITE) {
             return null;
         }
         int source = argument.type();
@@ -107,20 +110,21 @@ final class FunctionLookup {
             isConversion =
                     path.way() == Way.RELABEL
                             || path.way() == Way.VIA_OID
-                            || (path.way() == Way.VIA_TEXT && !(isRow && type.category() == 'S'));
+                            || (path.way() == Way.VIA_TEXT
+                                    && !(isRow && type.category() == TypeCategory.STRING));
         }
         return isConversion ? new Found.Conversion(type.oid()) : null;
     }
 
-    private List<Candidate> candidates(
+    private List<OverloadCandidate> candidates(
             List<String> name, int count, List<String> names, boolean isSpread, int location) {
         var qualified = QualifiedName.of(name);
         var schema = qualified.schema();
         int namespace =
                 schema == null ? 0 : QualifiedName.namespace(schema, analysis.catalog, location);
         analysis.use(schema);
-        var found = new ArrayList<Candidate>();
-        for (var procedure : Routines.named(analysis.catalog, qualified.name())) {
+        var found = new ArrayList<OverloadCandidate>();
+        for (var procedure : ProcedureCatalog.named(analysis.catalog, qualified.name())) {
             int home = Extensions.namespace(procedure, analysis.catalog);
             int position =
                     namespace == 0 ? analysis.searchPath.indexOf(home) : namespace == home ? 0 : -1;
@@ -134,7 +138,7 @@ final class FunctionLookup {
         return found;
     }
 
-    private static @Nullable Candidate candidate(
+    private static @Nullable OverloadCandidate candidate(
             Procedure procedure,
             int count,
             List<String> names,
@@ -164,7 +168,8 @@ final class FunctionLookup {
             Arrays.fill(types, declared - 1, types.length, procedure.variadic());
         }
         int variadics = isVariadic ? count - declared + 1 : 0;
-        return new Candidate(procedure.oid(), types, variadics, missing, order, pathPosition);
+        return new OverloadCandidate(
+                procedure.oid(), types, variadics, missing, order, pathPosition);
     }
 
     /// Which parameter each argument is for; null if the names do not fit.
@@ -214,7 +219,7 @@ final class FunctionLookup {
 
     /// Of two that take the same arguments, the one earlier in the path is meant, then the one that
     /// is not variadic; if that does not decide, the call is ambiguous.
-    private static void add(List<Candidate> found, Candidate candidate, int count) {
+    private static void add(List<OverloadCandidate> found, OverloadCandidate candidate, int count) {
         for (int i = 0; i < found.size(); i++) {
             var other = found.get(i);
             if (Arrays.equals(other.types(), 0, count, candidate.types(), 0, count)) {
@@ -225,7 +230,10 @@ final class FunctionLookup {
                 if (preference < 0) {
                     found.set(i, candidate);
                 } else if (preference == 0) {
-                    found.set(i, new Candidate(0, other.types(), 0, 0, null, other.pathPosition()));
+                    found.set(
+                            i,
+                            new OverloadCandidate(
+                                    0, other.types(), 0, 0, null, other.pathPosition()));
                 }
                 return;
             }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
@@ -17,14 +18,14 @@ import java.util.Map;
 /// columns that follow from a primary key among the keys.
 final class GroupingCheck {
 
-    private final Scope scope;
+    private final QueryScope scope;
 
-    /// By [Unplaced#hash].
+    /// By [LocationStripper#hash].
     private final Map<Integer, List<Expr>> keys = new HashMap<>();
 
     private final boolean hasOnlyColumns;
 
-    private GroupingCheck(Scope scope) {
+    private GroupingCheck(QueryScope scope) {
         this.scope = scope;
         var common = commonGroups(scope.query);
         var groups = new HashSet<Integer>();
@@ -32,7 +33,7 @@ final class GroupingCheck {
         for (var target : scope.query.targets) {
             if (groups.contains(target.group())) {
                 var key = flat(target.expression());
-                keys.computeIfAbsent(Unplaced.hash(key), _ -> new ArrayList<>()).add(key);
+                keys.computeIfAbsent(LocationStripper.hash(key), _ -> new ArrayList<>()).add(key);
                 if (common.contains(target.group())) {
                     commonKeys.add(key);
                 }
@@ -54,7 +55,7 @@ final class GroupingCheck {
         return common;
     }
 
-    static void check(Scope scope) {
+    static void check(QueryScope scope) {
         if (scope.query.hasAggregates && hasSelfReference(scope.query)) {
             throw recursionError(scope.query);
         }
@@ -152,8 +153,8 @@ final class GroupingCheck {
             return false;
         }
         var flat = flat(expression);
-        for (var key : keys.getOrDefault(Unplaced.hash(flat), List.of())) {
-            if (Unplaced.areEqual(key, flat)) {
+        for (var key : keys.getOrDefault(LocationStripper.hash(flat), List.of())) {
+            if (LocationStripper.areEqual(key, flat)) {
                 return true;
             }
         }
@@ -168,7 +169,7 @@ final class GroupingCheck {
                                 SqlState.GROUPING_ERROR,
                                 "arguments to GROUPING must be grouping expressions of the"
                                         + " associated query level")
-                        .at(Places.of(argument));
+                        .at(ExprLocations.of(argument));
             }
         }
     }
@@ -217,7 +218,7 @@ final class GroupingCheck {
             return false;
         }
         for (var constraint : relation.constraints()) {
-            if (constraint.kind() == 'p' && !constraint.isDeferrable()) {
+            if (constraint.kind() == ConstraintKind.PRIMARY_KEY && !constraint.isDeferrable()) {
                 boolean isDetermined =
                         constraint.columns().stream().allMatch(c -> isCommonKey(column.entry(), c));
                 if (isDetermined) {

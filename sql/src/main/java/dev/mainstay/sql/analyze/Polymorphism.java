@@ -11,7 +11,7 @@ import java.util.List;
 /// its like must agree exactly, `anycompatible` and its like on a common type.
 final class Polymorphism {
 
-    private final Analysis analysis;
+    private final AnalysisState analysis;
     private final TypeCatalog types;
 
     private int element;
@@ -27,18 +27,19 @@ final class Polymorphism {
     private int commonMultirange;
     private boolean hasCommonNonArray;
 
-    private Polymorphism(Analysis analysis) {
+    private Polymorphism(AnalysisState analysis) {
         this.analysis = analysis;
         this.types = analysis.types;
     }
 
     /// Whether the actual types fit the declared ones, where these are polymorphic.
-    static boolean isConsistent(Analysis analysis, int[] actual, int[] declared, int count) {
+    static boolean isConsistent(AnalysisState analysis, int[] actual, int[] declared, int count) {
         return new Polymorphism(analysis).bind(actual, declared, count);
     }
 
     /// Replaces polymorphic types in `declared` by what they stand for; answers the result's type.
-    static int resolve(Analysis analysis, int[] actual, int[] declared, int count, int result) {
+    static int resolve(
+            AnalysisState analysis, int[] actual, int[] declared, int count, int result) {
         boolean isGeneric = false;
         for (int i = 0; i < count && !isGeneric; i++) {
             isGeneric = TypeCatalog.isPolymorphic(declared[i]);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
@@ -17,17 +18,17 @@ final class RangeTable {
     private RangeTable() {}
 
     /// A table or a view by its name in FROM.
-    static NamespaceItem table(Scope scope, RangeVar name) {
+    static NamespaceItem table(QueryScope scope, RangeVar name) {
         var relation = relation(scope, name);
-        if (relation.definition() != null && relation.kind() == 'v') {
+        if (relation.definition() != null && relation.kind() == RelationKind.VIEW) {
             return view(scope, relation, name.alias());
         }
         return table(scope, relation, !name.inh(), name.alias(), true);
     }
 
-    private static Relation relation(Scope scope, RangeVar name) {
+    private static Relation relation(QueryScope scope, RangeVar name) {
         try {
-            return Relations.get(scope.analysis, name);
+            return RelationLookup.get(scope.analysis, name);
         } catch (SqlException e) {
             if (name.schemaname() == null && isLaterCte(scope, name.relname())) {
                 throw e.withDetail(
@@ -41,8 +42,8 @@ final class RangeTable {
         }
     }
 
-    private static boolean isLaterCte(Scope scope, String name) {
-        for (Scope at = scope; at != null; at = at.parent) {
+    private static boolean isLaterCte(QueryScope scope, String name) {
+        for (QueryScope at = scope; at != null; at = at.parent) {
             if (at.laterCtes.stream().anyMatch(cte -> cte.ctename().equals(name))) {
                 return true;
             }
@@ -51,7 +52,7 @@ final class RangeTable {
     }
 
     static NamespaceItem table(
-            Scope scope,
+            QueryScope scope,
             Relation relation,
             boolean isOnly,
             @Nullable Alias alias,
@@ -73,8 +74,8 @@ final class RangeTable {
         return scope.add(entry, alias == null ? relation.oid() : 0);
     }
 
-    static NamespaceItem view(Scope scope, Relation view, @Nullable Alias alias) {
-        var query = Views.inFrom(scope.analysis, view);
+    static NamespaceItem view(QueryScope scope, Relation view, @Nullable Alias alias) {
+        var query = ViewExpander.inFrom(scope.analysis, view);
         var names = new ArrayList<String>();
         var types = new ArrayList<Integer>();
         var typmods = new ArrayList<Integer>();
@@ -90,7 +91,7 @@ final class RangeTable {
     }
 
     static NamespaceItem subquery(
-            Scope scope, Query query, boolean isLateral, @Nullable Alias alias) {
+            QueryScope scope, Query query, boolean isLateral, @Nullable Alias alias) {
         var names = new ArrayList<String>();
         var types = new ArrayList<Integer>();
         var typmods = new ArrayList<Integer>();
@@ -108,7 +109,7 @@ final class RangeTable {
     }
 
     static NamespaceItem cte(
-            Scope scope, CteItem cte, int levelsUp, boolean isSelf, @Nullable Alias alias) {
+            QueryScope scope, CteItem cte, int levelsUp, boolean isSelf, @Nullable Alias alias) {
         var columns = cte.columns;
         if (columns == null) {
             throw new AssertionError(cte.name());

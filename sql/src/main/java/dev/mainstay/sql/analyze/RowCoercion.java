@@ -13,7 +13,7 @@ final class RowCoercion {
 
     private RowCoercion() {}
 
-    static Expr toComposite(Analysis analysis, Expr row, int target, Manner manner) {
+    static Expr toComposite(AnalysisState analysis, Expr row, int target, CoercionMode manner) {
         var coercions = analysis.coercions;
         var types = analysis.types;
         var fields = fields(analysis, row);
@@ -43,7 +43,7 @@ final class RowCoercion {
                             field,
                             column.type(),
                             column.typmod(),
-                            new Manner(manner.context(), Expr.Form.IMPLICIT_CAST, 0));
+                            new CoercionMode(manner.context(), Expr.Form.IMPLICIT_CAST, 0));
             if (value == null) {
                 throw mismatch(
                         analysis,
@@ -59,14 +59,14 @@ final class RowCoercion {
         if (next != fields.size()) {
             throw mismatch(analysis, target, row, manner, "Input has too many columns.");
         }
-        Expr result = new Expr.Row(base, List.copyOf(converted), names, Places.of(row));
+        Expr result = new Expr.Row(base, List.copyOf(converted), names, ExprLocations.of(row));
         return base == target
                 ? result
                 : new Expr.CoerceToDomain(result, target, -1, manner.form(), manner.location());
     }
 
     /// Null for a record whose fields are known only when it has a value.
-    private static @Nullable List<Expr> fields(Analysis analysis, Expr row) {
+    private static @Nullable List<Expr> fields(AnalysisState analysis, Expr row) {
         if (row instanceof Expr.Row written) {
             return written.fields();
         }
@@ -76,13 +76,13 @@ final class RowCoercion {
         }
         var fields = new ArrayList<Expr>();
         for (var column : item.columns()) {
-            fields.add(Names.variable(column, variable.levelsUp(), variable.location()));
+            fields.add(ColumnLookup.variable(column, variable.levelsUp(), variable.location()));
         }
         return fields;
     }
 
     private static SqlException mismatch(
-            Analysis analysis, int target, Expr about, Manner manner, String detail) {
+            AnalysisState analysis, int target, Expr about, CoercionMode manner, String detail) {
         return analysis.coercions
                 .cannotCast(Oids.RECORD, target)
                 .withDetail(detail)

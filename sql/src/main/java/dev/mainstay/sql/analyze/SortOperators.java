@@ -2,9 +2,11 @@ package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.Casts;
+import dev.mainstay.sql.function.BuiltInCasts;
 import dev.mainstay.sql.function.DefaultOrders;
 import dev.mainstay.sql.function.DefaultOrders.Order;
+import dev.mainstay.sql.kind.CastContext;
+import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.type.Oids;
 
 /// The operators by which ORDER BY, GROUP BY and DISTINCT compare values of a type.
@@ -18,7 +20,7 @@ final class SortOperators {
     private SortOperators() {}
 
     /// 0 for each operator that the type lacks.
-    static Order of(Analysis analysis, int type) {
+    static Order of(AnalysisState analysis, int type) {
         var types = analysis.types;
         int base = types.base(type);
         var own = DefaultOrders.of(base);
@@ -35,18 +37,20 @@ final class SortOperators {
                     element.less() == 0 ? 0 : order.greater());
         }
         return switch (details.kind()) {
-            case 'e' -> get(Oids.ANYENUM);
-            case 'c' -> get(Oids.RECORD);
-            case 'r' -> get(Oids.ANYRANGE);
-            case 'm' -> get(Oids.ANYMULTIRANGE);
-            default -> comparedAs(base);
+            case ENUM -> get(Oids.ANYENUM);
+            case COMPOSITE -> get(Oids.RECORD);
+            case RANGE -> get(Oids.ANYRANGE);
+            case MULTIRANGE -> get(Oids.ANYMULTIRANGE);
+            case BASE, DOMAIN, PSEUDO -> comparedAs(base);
         };
     }
 
     private static Order comparedAs(int type) {
         for (int other : COMPARED_AS) {
-            var cast = Casts.of(type, other);
-            if (cast != null && cast.method() == 'b' && cast.context() == 'i') {
+            var cast = BuiltInCasts.of(type, other);
+            if (cast != null
+                    && cast.method() == CastMethod.BINARY
+                    && cast.context() == CastContext.IMPLICIT) {
                 return get(other);
             }
         }
@@ -58,7 +62,7 @@ final class SortOperators {
         return order == null ? NONE : order;
     }
 
-    static Order sortable(Analysis analysis, int type, int location) {
+    static Order sortable(AnalysisState analysis, int type, int location) {
         var order = of(analysis, type);
         if (order.less() == 0) {
             throw new SqlException(
@@ -71,7 +75,7 @@ final class SortOperators {
         return order;
     }
 
-    static Order comparable(Analysis analysis, int type, int location) {
+    static Order comparable(AnalysisState analysis, int type, int location) {
         var order = of(analysis, type);
         if (order.equal() == 0) {
             throw new SqlException(
@@ -84,7 +88,7 @@ final class SortOperators {
     }
 
     /// For GREATEST and LEAST.
-    static void checkOrdered(Analysis analysis, int type) {
+    static void checkOrdered(AnalysisState analysis, int type) {
         if (of(analysis, type).less() == 0) {
             throw new SqlException(
                     SqlState.UNDEFINED_FUNCTION,

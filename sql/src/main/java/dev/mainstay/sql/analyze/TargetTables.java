@@ -4,6 +4,8 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
@@ -33,17 +35,17 @@ final class TargetTables {
 
     private TargetTables() {}
 
-    static Written open(Scope scope, RangeVar name) {
-        var relation = Relations.get(scope.analysis, name);
-        if (scope.query.command == Query.Command.MERGE && relation.kind() != 'r') {
+    static Written open(QueryScope scope, RangeVar name) {
+        var relation = RelationLookup.get(scope.analysis, name);
+        if (scope.query.command == Query.Command.MERGE && relation.kind() != RelationKind.TABLE) {
             throw notForMerge(relation);
         }
-        if (relation.kind() == 'v' && hasTrigger(relation, scope.query.command)) {
+        if (relation.kind() == RelationKind.VIEW && hasTrigger(relation, scope.query.command)) {
             var view = RangeTable.view(scope, relation, name.alias());
             scope.query.resultEntry = view.entry();
             return new Written(relation, view.entry(), view, null);
         }
-        if (relation.kind() == 'v' && relation.namespace() != PG_CATALOG) {
+        if (relation.kind() == RelationKind.VIEW && relation.namespace() != PG_CATALOG) {
             return openView(scope, relation, name);
         }
         check(relation);
@@ -56,21 +58,23 @@ final class TargetTables {
     private static boolean hasTrigger(Relation view, Query.Command command) {
         var event =
                 switch (command) {
-                    case INSERT -> "i";
-                    case UPDATE -> "u";
-                    case DELETE -> "d";
-                    case SELECT, MERGE -> "none";
+                    case INSERT -> TriggerEvent.INSERT;
+                    case UPDATE -> TriggerEvent.UPDATE;
+                    case DELETE -> TriggerEvent.DELETE;
+                    case SELECT, MERGE -> null;
                 };
-        return view.triggers().stream()
-                .anyMatch(trigger -> trigger.isInstead() && trigger.events().contains(event));
+        return event != null
+                && view.triggers().stream()
+                        .anyMatch(
+                                trigger -> trigger.isInstead() && trigger.events().contains(event));
     }
 
     private static SqlException notForMerge(Relation relation) {
         var kind =
                 switch (relation.kind()) {
-                    case 'v' -> "views";
-                    case 'm' -> "materialized views";
-                    case 'S' -> "sequences";
+                    case VIEW -> "views";
+                    case MATERIALIZED_VIEW -> "materialized views";
+                    case SEQUENCE -> "sequences";
                     default -> "this kind of relation";
                 };
         return new SqlException(
@@ -79,9 +83,9 @@ final class TargetTables {
                 .withDetail("This operation is not supported for " + kind + ".");
     }
 
-    private static Written openView(Scope scope, Relation view, RangeVar name) {
+    private static Written openView(QueryScope scope, Relation view, RangeVar name) {
         int entry = scope.query.range.size() + 1;
-        var opened = TargetViews.open(scope.analysis, view, scope.query.command, entry);
+        var opened = UpdatableViews.open(scope.analysis, view, scope.query.command, entry);
         RangeTable.table(scope, opened.base(), false, null, true);
         scope.query.resultEntry = entry;
         scope.query.writtenView = view.oid();
@@ -103,7 +107,7 @@ final class TargetTables {
     /// The view's columns as names for those of entry `entry`. Computed ones get an entry of their
     /// own, as the columns of a join have one.
     static NamespaceItem shown(
-            Scope scope, Relation view, String alias, int entry, List<Expr> expressions) {
+            QueryScope scope, Relation view, String alias, int entry, List<Expr> expressions) {
         var names = new ArrayList<String>();
         var types = new ArrayList<Integer>();
         var typmods = new ArrayList<Integer>();
@@ -160,10 +164,10 @@ final class TargetTables {
                     "permission denied: \"" + relation.name() + "\" is a system catalog");
         }
         switch (relation.kind()) {
-            case 'r', 'p' -> {}
-            case 'm' -> throw wrongKind("materialized view", relation);
-            case 'S' -> throw wrongKind("sequence", relation);
-            default -> throw wrongKind("relation", relation);
+            case TABLE, PARTITIONED_TABLE -> {}
+            case MATERIALIZED_VIEW -> throw wrongKind("materialized view", relation);
+            case SEQUENCE -> throw wrongKind("sequence", relation);
+            case INDEX, VIEW, COMPOSITE_TYPE -> throw wrongKind("relation", relation);
         }
     }
 

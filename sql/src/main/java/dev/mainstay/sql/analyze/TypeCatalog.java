@@ -3,6 +3,8 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.TypeCategory;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
@@ -39,7 +41,7 @@ final class TypeCatalog {
     /// What a domain is made of in the end; any other type itself.
     int base(int oid) {
         var type = type(oid);
-        while (type.kind() == 'd') {
+        while (type.kind() == TypeKind.DOMAIN) {
             type = type(type.base());
         }
         return type.oid();
@@ -49,7 +51,7 @@ final class TypeCatalog {
     int baseTypmod(int oid, int typmod) {
         var type = type(oid);
         int found = typmod;
-        while (type.kind() == 'd') {
+        while (type.kind() == TypeKind.DOMAIN) {
             found = type.baseTypmod();
             type = type(type.base());
         }
@@ -72,19 +74,19 @@ final class TypeCatalog {
         return type(oid).array();
     }
 
-    char category(int oid) {
+    TypeCategory category(int oid) {
         return type(oid).category();
     }
 
     /// Whether the type is the one to prefer in this category; 0 is any.
-    boolean isPreferred(char category, int oid) {
+    boolean isPreferred(TypeCategory category, int oid) {
         var type = type(oid);
-        return (category == 0 || category == type.category()) && type.isPreferred();
+        return (category == TypeCategory.NONE || category == type.category()) && type.isPreferred();
     }
 
     /// Whether values are rows of a named type.
     boolean isComposite(int oid) {
-        return type(base(oid)).kind() == 'c';
+        return type(base(oid)).kind() == TypeKind.COMPOSITE;
     }
 
     boolean isCompositeArray(int oid) {
@@ -93,7 +95,7 @@ final class TypeCatalog {
     }
 
     boolean isEnum(int oid) {
-        return type(oid).kind() == 'e';
+        return type(oid).kind() == TypeKind.ENUM;
     }
 
     boolean isArrayOrItsDomain(int oid) {

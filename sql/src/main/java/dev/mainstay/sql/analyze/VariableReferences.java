@@ -8,12 +8,12 @@ import dev.mainstay.sql.query.Expr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Names in the code of a function: of columns, or of what [Variables] knows.
+/// Names in the code of a function: of columns, or of what [VariableResolver] knows.
 final class VariableReferences {
 
     private VariableReferences() {}
 
-    static Expr analyze(Scope scope, ColumnRef reference, Variables variables) {
+    static Expr analyze(QueryScope scope, ColumnRef reference, VariableResolver variables) {
         var names = reference.fields();
         int location = reference.location() + 1;
         var variable = names.isEmpty() ? null : variables.find(names);
@@ -47,7 +47,7 @@ final class VariableReferences {
     }
 
     /// The row behind `variable.*`, or null if the names mean no variable.
-    static @Nullable Expr row(Scope scope, List<String> names, int location) {
+    static @Nullable Expr row(QueryScope scope, List<String> names, int location) {
         var variables = scope.analysis.context.variables();
         var variable = variables == null || names.isEmpty() ? null : variables.find(names);
         return variable == null
@@ -55,16 +55,16 @@ final class VariableReferences {
                 : field(scope, value(variable, location), names, variable.length(), location);
     }
 
-    private static Expr value(Variables.Variable variable, int location) {
+    private static Expr value(VariableResolver.Variable variable, int location) {
         return new Expr.Param(
                 variable.number(), false, variable.type(), variable.typmod(), location);
     }
 
     private static @Nullable Expr field(
-            Scope scope, Expr variable, List<String> names, int from, int location) {
+            QueryScope scope, Expr variable, List<String> names, int from, int location) {
         var value = variable;
         for (int i = from; i < names.size() && value != null; i++) {
-            value = RowShapes.field(scope, value, names.get(i), location);
+            value = RowFieldLookup.field(scope, value, names.get(i), location);
         }
         return value;
     }

@@ -83,7 +83,8 @@ public sealed interface AlterTableCmd {
     record OfType(@Nullable TypeName type) implements AlterTableCmd {}
 
     /// n NOTHING, f FULL, d DEFAULT, i USING INDEX `name`.
-    record ReplicaIdentity(char identityType, @Nullable String name) implements AlterTableCmd {}
+    record ReplicaIdentity(ReplicaIdentityKind identityType, @Nullable String name)
+            implements AlterTableCmd {}
 
     /// ENABLE or DISABLE of a trigger or a rule, as written: `ENABLE ALWAYS TRIGGER`. `name` is
     /// null for ALL and USER, which `what` then ends with.

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Expression {
 
     /// The place of the word or sign that makes this node what it is: an operator's own place, not
-    /// that of its left operand. [Locations#start] has the latter.
+    /// that of its left operand. [ExpressionLocations#start] has the latter.
     int location();
 
     /// `a.b.c`, or with `star` `a.b.*`.

@@ -4,6 +4,7 @@ import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
 import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.TriggerEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +101,7 @@ public sealed interface ObjectStmt extends Statement {
     /// `subtype`: T default (`def` is null to drop it), N DROP NOT NULL, O SET NOT NULL, C ADD
     /// `constraint`, X DROP CONSTRAINT `name`, V VALIDATE CONSTRAINT `name`.
     record AlterDomainStmt(
-            char subtype,
+            AlterDomainAction subtype,
             List<String> typeName,
             @Nullable String name,
             @Nullable Expression def,
@@ -152,7 +153,6 @@ public sealed interface ObjectStmt extends Statement {
     /// CREATE TRIGGER.
     ///
     /// @param timing b BEFORE, a AFTER, i INSTEAD OF
-    /// @param events letters of i INSERT, u UPDATE, d DELETE, t TRUNCATE
     /// @param columns of UPDATE OF
     /// @param transitions the changed rows as tables: REFERENCING
     record CreateTrigStmt(
@@ -163,8 +163,8 @@ public sealed interface ObjectStmt extends Statement {
             List<String> funcname,
             List<String> args,
             boolean row,
-            char timing,
-            String events,
+            TriggerTiming timing,
+            List<TriggerEvent> events,
             List<String> columns,
             @Nullable Expression whenClause,
             List<Transition> transitions,

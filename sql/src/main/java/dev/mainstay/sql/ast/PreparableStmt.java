@@ -1,6 +1,8 @@
 package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.LockStrength;
+import dev.mainstay.sql.kind.LockWaitPolicy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -215,19 +217,6 @@ public sealed interface PreparableStmt extends Statement {
             Expression cycleMarkDefault,
             String cyclePathColumn,
             int location) {}
-
-    enum LockStrength {
-        KEY_SHARE,
-        SHARE,
-        NO_KEY_UPDATE,
-        UPDATE
-    }
-
-    enum LockWaitPolicy {
-        BLOCK,
-        SKIP,
-        ERROR
-    }
 
     /// FOR UPDATE and its like; without `lockedRels` for all tables.
     record LockingClause(

@@ -2,6 +2,9 @@ package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.Expression.CollateClause;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
+import dev.mainstay.sql.kind.IdentityKind;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +51,7 @@ public sealed interface TableElement {
             ConstrType contype,
             @Nullable String conname,
             @Nullable Expression rawExpr,
-            char generatedWhen,
+            IdentityKind generatedWhen,
             List<String> keys,
             List<String> including,
             List<Exclusion> exclusions,
@@ -106,9 +109,9 @@ public sealed interface TableElement {
             RangeVar pktable,
             List<String> fkAttrs,
             List<String> pkAttrs,
-            char matchtype,
-            char updAction,
-            char delAction,
+            ForeignKeyMatch matchtype,
+            ForeignKeyAction updAction,
+            ForeignKeyAction delAction,
             List<String> delSetCols) {}
 
     enum LikeOption {
@@ -147,7 +150,7 @@ public sealed interface TableElement {
 
     /// FOR VALUES: h hash, l list, r range; `isDefault` for DEFAULT.
     record PartitionBoundSpec(
-            char strategy,
+            PartitionStrategy strategy,
             boolean isDefault,
             int modulus,
             int remainder,

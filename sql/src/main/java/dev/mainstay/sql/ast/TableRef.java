@@ -2,6 +2,7 @@ package dev.mainstay.sql.ast;
 
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.TableElement.ColumnDef;
+import dev.mainstay.sql.kind.Persistence;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +22,12 @@ public sealed interface TableRef {
             @Nullable String schemaname,
             String relname,
             boolean inh,
-            char relpersistence,
+            Persistence relpersistence,
             @Nullable Alias alias,
             int location)
             implements TableRef {
 
-        public RangeVar withPersistence(char persistence) {
+        public RangeVar withPersistence(Persistence persistence) {
             return new RangeVar(
                     catalogname, schemaname, relname, inh, persistence, alias, location);
         }

@@ -1,5 +1,8 @@
 package dev.mainstay.sql.ast;
 
+import dev.mainstay.sql.kind.FrameBound;
+import dev.mainstay.sql.kind.FrameExclusion;
+import dev.mainstay.sql.kind.FrameMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,35 +19,14 @@ public record WindowDef(
         @Nullable Frame frame,
         int location) {
 
-    public enum Mode {
-        RANGE,
-        ROWS,
-        GROUPS
-    }
-
-    public enum Bound {
-        UNBOUNDED_PRECEDING,
-        OFFSET_PRECEDING,
-        CURRENT_ROW,
-        OFFSET_FOLLOWING,
-        UNBOUNDED_FOLLOWING
-    }
-
-    public enum Exclusion {
-        NO_OTHERS,
-        CURRENT_ROW,
-        GROUP,
-        TIES
-    }
-
     /// Which rows around the current one count. Offsets go with the `OFFSET_` bounds; without
     /// BETWEEN only the start is written, and the current row is the end.
     public record Frame(
-            Mode mode,
-            Bound start,
+            FrameMode mode,
+            FrameBound start,
             @Nullable Expression startOffset,
-            Bound end,
+            FrameBound end,
             @Nullable Expression endOffset,
-            Exclusion exclusion,
+            FrameExclusion exclusion,
             boolean isBetween) {}
 }

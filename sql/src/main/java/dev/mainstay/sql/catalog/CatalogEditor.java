@@ -24,17 +24,20 @@ public final class CatalogEditor {
     private final Database database;
     private final Transaction transaction;
     private final SessionCatalog session;
-    private final Snapshot before;
+    private final CatalogSnapshot before;
     private final Map<Key, CatalogObject> objects;
     private List<Integer> searchPath;
     private int creation;
 
     /// Null while there is a change that it does not have.
-    private @Nullable Snapshot view;
+    private @Nullable CatalogSnapshot view;
 
     /// @param before the catalog as the statement found it, with its search path
     public CatalogEditor(
-            Database database, Transaction transaction, SessionCatalog session, Snapshot before) {
+            Database database,
+            Transaction transaction,
+            SessionCatalog session,
+            CatalogSnapshot before) {
         this.database = database;
         this.transaction = transaction;
         this.session = session;
@@ -46,10 +49,10 @@ public final class CatalogEditor {
     }
 
     /// The catalog with all changes so far.
-    public Snapshot view() {
+    public CatalogSnapshot view() {
         var now = view;
         if (now == null) {
-            now = Snapshot.of(objects, before.epoch()).withSearchPath(searchPath, creation);
+            now = CatalogSnapshot.of(objects, before.epoch()).withSearchPath(searchPath, creation);
             view = now;
         }
         return now;
@@ -78,17 +81,17 @@ public final class CatalogEditor {
     }
 
     /// The catalog as the statement found it.
-    public Snapshot original() {
+    public CatalogSnapshot original() {
         return before;
     }
 
     /// The newest catalog that this node has, without this transaction's changes.
-    public Snapshot newestCommitted() {
+    public CatalogSnapshot newestCommitted() {
         return session.newest(database, Recency.STRICT);
     }
 
     /// The objects that others have made or changed between the snapshot and `newest`.
-    public List<CatalogObject> changedIn(Snapshot newest) {
+    public List<CatalogObject> changedIn(CatalogSnapshot newest) {
         var seen = session.committed(transaction);
         return seen.epoch() == newest.epoch()
                 ? List.of()
@@ -142,7 +145,7 @@ public final class CatalogEditor {
         lock(key, Strength.UPDATE);
         objects.remove(key);
         claim(object, null);
-        write(key, BuiltIn.all().containsKey(key) ? StoredForm.absent() : null);
+        write(key, BuiltInObjects.all().containsKey(key) ? StoredForm.absent() : null);
     }
 
     private void write(Key key, byte @Nullable [] value) {
@@ -160,8 +163,8 @@ public final class CatalogEditor {
 
     /// Gives up the names that only `known` has and takes those that only `next` has.
     private void claim(@Nullable CatalogObject known, @Nullable CatalogObject next) {
-        var old = Names.of(known);
-        var fresh = Names.of(next);
+        var old = NameKeys.of(known);
+        var fresh = NameKeys.of(next);
         for (var name : old) {
             if (!fresh.contains(name)) {
                 transaction.lock(name.bytes(), Strength.UPDATE, Wait.BLOCK);
@@ -189,7 +192,7 @@ public final class CatalogEditor {
     /// After that the name is this transaction's until it ends.
     ///
     /// @param kind r relations and indexes, t types, n schemas, u roles
-    public boolean isTaken(char kind, int namespace, String name) {
+    public boolean isTaken(byte kind, int namespace, String name) {
         var key = CatalogKeys.name(kind, namespace, name).bytes();
         transaction.lock(key, Strength.UPDATE, Wait.BLOCK);
         if (transaction.getNewest(key) != null) {

@@ -10,7 +10,7 @@ public sealed interface CatalogObject
                 DefaultGrants,
                 Extension,
                 Grants,
-                Membership,
+                RoleMembership,
                 Relation,
                 RoleSettings,
                 Routine,

@@ -15,11 +15,14 @@ public final class CatalogStore {
 
     /// What was read for a snapshot: the next one decodes only what has another revision.
     private record Loaded(
-            long epoch, Map<Key, Stored> stored, Snapshot snapshot, Map<String, String> system) {}
+            long epoch,
+            Map<Key, Stored> stored,
+            CatalogSnapshot snapshot,
+            Map<String, String> system) {}
 
     /// Volatile: replaced by whoever sees a newer one; none is better than another for its epoch.
     private volatile Loaded newest =
-            new Loaded(0, Map.of(), Snapshot.of(BuiltIn.all(), 0), Map.of());
+            new Loaded(0, Map.of(), CatalogSnapshot.of(BuiltInObjects.all(), 0), Map.of());
 
     /// The last one that was not the newest, for queries that are paused or delayed. Volatile too.
     private volatile Loaded older = newest;
@@ -36,7 +39,7 @@ public final class CatalogStore {
     }
 
     /// What was committed before the transaction's view.
-    Snapshot committed(Transaction transaction) {
+    CatalogSnapshot committed(Transaction transaction) {
         var row = transaction.getCommitted(CatalogKeys.EPOCH.bytes());
         long epoch = row == null ? 0 : row.revision();
         var known = newest;
@@ -75,7 +78,7 @@ public final class CatalogStore {
 
     private Loaded load(Transaction transaction, long epoch, Map<Key, Stored> known) {
         var stored = new HashMap<Key, Stored>();
-        var objects = new HashMap<>(BuiltIn.all());
+        var objects = new HashMap<>(BuiltInObjects.all());
         try (var rows =
                 transaction.scanCommitted(
                         CatalogKeys.OBJECTS.bytes(), CatalogKeys.OBJECTS_END.bytes())) {
@@ -94,7 +97,7 @@ public final class CatalogStore {
                 }
             }
         }
-        var snapshot = Snapshot.of(objects, epoch);
+        var snapshot = CatalogSnapshot.of(objects, epoch);
         return new Loaded(epoch, stored, snapshot, own(snapshot.system()));
     }
 

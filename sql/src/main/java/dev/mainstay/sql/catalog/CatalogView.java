@@ -1,7 +1,9 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgType;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Collection;
 import java.util.List;
@@ -38,7 +40,7 @@ public interface CatalogView {
     /// The relation whose rows have this type or the base type of this domain, or null.
     default @Nullable Relation relationOfType(int oid) {
         var type = type(oid);
-        if (type != null && type.kind() == 'd') {
+        if (type != null && type.kind() == TypeKind.DOMAIN) {
             return relationOfType(type.base());
         }
         return type == null ? null : relation(type.relation());
@@ -103,7 +105,7 @@ public interface CatalogView {
     record Namespace(int oid, String name, int owner) implements CatalogObject {
         @Override
         public Key key() {
-            return CatalogKeys.object('n', oid);
+            return CatalogKeys.object(CatalogPrefix.SCHEMA, oid);
         }
     }
 
@@ -125,7 +127,7 @@ public interface CatalogView {
             implements CatalogObject {
         @Override
         public Key key() {
-            return CatalogKeys.object('u', oid);
+            return CatalogKeys.object(CatalogPrefix.ROLE, oid);
         }
     }
 

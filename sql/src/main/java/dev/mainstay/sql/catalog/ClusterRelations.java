@@ -1,6 +1,8 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,7 +206,7 @@ final class ClusterRelations {
                             -1,
                             false,
                             null,
-                            (char) 0,
+                            IdentityKind.NONE,
                             false,
                             false,
                             null,
@@ -214,10 +216,10 @@ final class ClusterRelations {
         }
         return new Relation(
                 FIRST_OID + number,
-                BuiltIn.HA,
+                BuiltInObjects.HA,
                 name,
-                'v',
-                BuiltIn.SUPERUSER,
+                RelationKind.VIEW,
+                BuiltInObjects.SUPERUSER,
                 List.copyOf(columns),
                 List.of(),
                 List.of(),

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 
 /// The text of COMMENT ON. See [CatalogView#comment].
@@ -11,16 +12,18 @@ public record Comment(int catalog, int object, int column, String text) implemen
     }
 
     static Key key(int catalog, int object, int column) {
-        return CatalogKeys.object('d', catalog, toStored(catalog, object), column);
+        return CatalogKeys.object(
+                CatalogPrefix.COMMENT, catalog, toStored(catalog, object), column);
     }
 
     /// The object's number in stored keys and values. Only an extension's differs from its oid.
     static int toStored(int catalog, int object) {
-        return catalog == BuiltIn.CLASS_EXTENSION ? Extension.toStored(object) : object;
+        return catalog == BuiltInObjects.CLASS_EXTENSION ? Extension.toStored(object) : object;
     }
 
     static Comment fromStored(int catalog, int number, int column, String text) {
-        int object = catalog == BuiltIn.CLASS_EXTENSION ? Extension.fromStored(number) : number;
+        int object =
+                catalog == BuiltInObjects.CLASS_EXTENSION ? Extension.fromStored(number) : number;
         return new Comment(catalog, object, column, text);
     }
 }

@@ -1,17 +1,28 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 
 /// ALTER DEFAULT PRIVILEGES: what objects that `role` makes are granted from the start.
 ///
 /// @param namespace 0 for all schemas
-/// @param kind r tables, S sequences, f functions, T types, n schemas
-public record DefaultGrants(int role, int namespace, char kind, List<Grants.Grant> list)
+public record DefaultGrants(int role, int namespace, AclKind kind, List<Grants.Grant> list)
         implements CatalogObject {
 
     @Override
     public Key key() {
-        return CatalogKeys.object('p', role, namespace, kind);
+        return CatalogKeys.object(CatalogPrefix.DEFAULT_GRANTS, role, namespace, letter());
+    }
+
+    /// Returns the kind as it is stored and as `pg_default_acl` shows it. Only the letter for
+    /// sequences differs from that of [AclKind].
+    public char letter() {
+        return kind == AclKind.SEQUENCE ? 'S' : kind.letter();
+    }
+
+    static AclKind kindOf(char letter) {
+        return letter == 'S' ? AclKind.SEQUENCE : AclKind.of(letter);
     }
 }

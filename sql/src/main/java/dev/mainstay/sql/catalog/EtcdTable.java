@@ -4,6 +4,9 @@ import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +37,11 @@ final class EtcdTable {
         }
         var part = new Part(1, null, Oids.TEXT, false, false, TEXT_OPERATORS, DEFAULT_COLLATION, 0);
         return new Relation(
-                BuiltIn.ETCD_KEYS,
-                BuiltIn.HA,
+                BuiltInObjects.ETCD_KEYS,
+                BuiltInObjects.HA,
                 "kv",
-                'r',
-                BuiltIn.SUPERUSER,
+                RelationKind.TABLE,
+                BuiltInObjects.SUPERUSER,
                 List.copyOf(columns),
                 List.of(
                         new Index(
@@ -60,7 +63,7 @@ final class EtcdTable {
                         new Constraint(
                                 CONSTRAINT,
                                 "kv_pkey",
-                                'p',
+                                ConstraintKind.PRIMARY_KEY,
                                 List.of(1),
                                 INDEX,
                                 null,
@@ -90,7 +93,7 @@ final class EtcdTable {
                 -1,
                 generated == null,
                 generated,
-                (char) 0,
+                IdentityKind.NONE,
                 generated != null,
                 false,
                 null,

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 
 /// An extension that is installed.
@@ -19,7 +20,7 @@ public record Extension(int oid, String name, int namespace, int owner, String v
     }
 
     static Key key(int oid) {
-        return CatalogKeys.object('x', toStored(oid));
+        return CatalogKeys.object(CatalogPrefix.EXTENSION, toStored(oid));
     }
 
     static int toStored(int oid) {

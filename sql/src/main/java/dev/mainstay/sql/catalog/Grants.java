@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 
@@ -16,6 +17,6 @@ public record Grants(int catalog, int object, int column, List<Grant> list)
 
     @Override
     public Key key() {
-        return CatalogKeys.object('a', catalog, object, column);
+        return CatalogKeys.object(CatalogPrefix.GRANTS, catalog, object, column);
     }
 }

@@ -2,6 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
@@ -33,7 +34,7 @@ public final class KeyVersions {
         return type.isArray()
                 || type.oid() == Oids.BPCHAR
                 || type.oid() == Oids.RECORD
-                || (type.kind() == 'e'
+                || (type.kind() == TypeKind.ENUM
                         && catalog.labels(type.oid()).stream()
                                 .anyMatch(label -> !label.fraction().isEmpty()));
     }
@@ -54,12 +55,12 @@ public final class KeyVersions {
         if (test.test(type)) {
             return true;
         }
-        var fields = type.kind() == 'c' ? catalog.relation(type.relation()) : null;
+        var fields = type.kind() == TypeKind.COMPOSITE ? catalog.relation(type.relation()) : null;
         if (fields != null) {
             return fields.columns().stream()
                     .anyMatch(field -> !field.isDropped() && contains(field.type(), test, catalog));
         }
-        return type.kind() == 'd'
+        return type.kind() == TypeKind.DOMAIN
                 ? contains(type.base(), test, catalog)
                 : type.isArray() && contains(type.element(), test, catalog);
     }

@@ -20,7 +20,7 @@ final class NewestCatalog {
 
     private NewestCatalog() {}
 
-    static Map<Key, CatalogObject> over(Snapshot seen, Snapshot newest) {
+    static Map<Key, CatalogObject> over(CatalogSnapshot seen, CatalogSnapshot newest) {
         var objects = new HashMap<>(newest.byKey());
         for (var object : newest.byKey().values()) {
             if (object instanceof Relation table && table.storage() != 0) {
@@ -34,7 +34,7 @@ final class NewestCatalog {
         return objects;
     }
 
-    private static Relation adjusted(Relation table, Relation old, Snapshot newest) {
+    private static Relation adjusted(Relation table, Relation old, CatalogSnapshot newest) {
         if (table.storage() == old.storage()) {
             return with(table, table, table.storage(), columns(table, old), indexes(table, old));
         }

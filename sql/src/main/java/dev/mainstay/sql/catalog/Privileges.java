@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.kind.AclKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,75 +13,45 @@ public final class Privileges {
     /// In the order in which they are shown.
     public static final String ORDER = "arwdDxtXUCTcsA";
 
-    private static final List<String> NAMES =
-            List.of(
-                    "INSERT",
-                    "SELECT",
-                    "UPDATE",
-                    "DELETE",
-                    "TRUNCATE",
-                    "REFERENCES",
-                    "TRIGGER",
-                    "EXECUTE",
-                    "USAGE",
-                    "CREATE",
-                    "TEMPORARY",
-                    "CONNECT",
-                    "SET",
-                    "ALTER SYSTEM");
-
     private Privileges() {}
 
-    /// All privileges of a kind of object, by the letters of `acldefault`: c column, r relation, s
-    /// sequence, d database, f function, l language, L large object, n schema, t tablespace, F and
-    /// S foreign wrapper and server, T type, p parameter.
-    public static String all(char kind) {
+    /// Returns the letters of all privileges that a kind of object has.
+    public static String all(AclKind kind) {
         return switch (kind) {
-            case 'c' -> "arwx";
-            case 'r' -> "arwdDxt";
-            case 's' -> "rwU";
-            case 'd' -> "CTc";
-            case 'f' -> "X";
-            case 'l', 'F', 'S', 'T' -> "U";
-            case 'L' -> "rw";
-            case 'n' -> "UC";
-            case 't' -> "C";
-            case 'p' -> "sA";
-            default -> "";
+            case COLUMN -> "arwx";
+            case RELATION -> "arwdDxt";
+            case SEQUENCE -> "rwU";
+            case DATABASE -> "CTc";
+            case FUNCTION -> "X";
+            case LANGUAGE, FOREIGN_WRAPPER, FOREIGN_SERVER, TYPE -> "U";
+            case LARGE_OBJECT -> "rw";
+            case SCHEMA -> "UC";
+            case TABLESPACE -> "C";
+            case PARAMETER -> "sA";
         };
     }
 
     /// What PUBLIC has where nothing was granted or revoked.
-    private static String ofPublic(char kind) {
+    private static String ofPublic(AclKind kind) {
         return switch (kind) {
-            case 'd' -> "Tc";
-            case 'f' -> "X";
-            case 'l', 'T' -> "U";
+            case DATABASE -> "Tc";
+            case FUNCTION -> "X";
+            case LANGUAGE, TYPE -> "U";
             default -> "";
         };
     }
 
     /// The rights on an object that has no grants of its own.
-    public static List<Grant> defaults(char kind, int owner) {
+    public static List<Grant> defaults(AclKind kind, int owner) {
         var grants = new ArrayList<Grant>(2);
         var everybody = ofPublic(kind);
         if (!everybody.isEmpty()) {
             grants.add(new Grant(0, owner, everybody, ""));
         }
-        if (kind != 'c') {
+        if (kind != AclKind.COLUMN) {
             grants.add(new Grant(owner, owner, all(kind), ""));
         }
         return List.copyOf(grants);
-    }
-
-    /// The letter of a privilege's name in upper case, or 0.
-    public static char letter(String name) {
-        int at = NAMES.indexOf(name.equals("TEMP") ? "TEMPORARY" : name);
-        return at < 0 ? 0 : ORDER.charAt(at);
-    }
-
-    public static String name(char letter) {
-        return NAMES.get(ORDER.indexOf(letter));
     }
 
     /// Letters in the order in which they are shown, each once.

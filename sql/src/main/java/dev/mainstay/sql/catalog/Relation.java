@@ -1,5 +1,13 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.kind.TriggerFiring;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +34,7 @@ public record Relation(
         int oid,
         int namespace,
         String name,
-        char kind,
+        RelationKind kind,
         int owner,
         List<Column> columns,
         List<Index> indexes,
@@ -50,7 +58,7 @@ public record Relation(
             int oid,
             int namespace,
             String name,
-            char kind,
+            RelationKind kind,
             int owner,
             List<Column> columns,
             List<Index> indexes,
@@ -93,7 +101,6 @@ public record Relation(
     ///
     /// @param isBefore else it fires when the statement has written all rows
     /// @param isForEachRow else once a statement
-    /// @param events letters of i INSERT, u UPDATE, d DELETE, t TRUNCATE
     /// @param columns of UPDATE OF; empty for all
     /// @param condition of WHEN as SQL over `old` and `new`, or null
     /// @param enabled O usually, R where `session_replication_role` is replica, A always, D never
@@ -107,11 +114,11 @@ public record Relation(
             int function,
             boolean isBefore,
             boolean isForEachRow,
-            String events,
+            List<TriggerEvent> events,
             List<Integer> columns,
             @Nullable String condition,
             List<String> arguments,
-            char enabled,
+            TriggerFiring enabled,
             boolean isConstraint,
             boolean isDeferrable,
             boolean isDeferred,
@@ -137,7 +144,8 @@ public record Relation(
         }
 
         public boolean isEnabled(boolean isReplica) {
-            return enabled == 'A' || enabled == (isReplica ? 'R' : 'O');
+            return enabled == TriggerFiring.ALWAYS
+                    || enabled == (isReplica ? TriggerFiring.REPLICA : TriggerFiring.ORIGIN);
         }
     }
 
@@ -165,7 +173,7 @@ public record Relation(
             int typmod,
             boolean isNotNull,
             @Nullable String defaultText,
-            char identity,
+            IdentityKind identity,
             boolean isGenerated,
             boolean isDropped,
             @Nullable String missing,
@@ -280,7 +288,7 @@ public record Relation(
     public record Constraint(
             int oid,
             String name,
-            char kind,
+            ConstraintKind kind,
             List<Integer> columns,
             int index,
             @Nullable String expression,
@@ -295,9 +303,9 @@ public record Relation(
     public record Foreign(
             int table,
             List<Integer> columns,
-            char onUpdate,
-            char onDelete,
-            char match,
+            ForeignKeyAction onUpdate,
+            ForeignKeyAction onDelete,
+            ForeignKeyMatch match,
             List<Integer> setColumns) {}
 
     /// A sequence's definition; its values are kept apart.
@@ -361,7 +369,7 @@ public record Relation(
 
     @Override
     public Key key() {
-        return CatalogKeys.object('r', oid);
+        return CatalogKeys.object(CatalogPrefix.RELATION, oid);
     }
 
     /// Whether an option such as `security_barrier` is set, in any of the ways to write true.

@@ -8,6 +8,13 @@ import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.kind.TriggerFiring;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.txn.Feature;
 import java.util.Set;
@@ -34,7 +41,7 @@ final class RelationForm {
         to.number(relation.oid())
                 .number(relation.namespace())
                 .text(relation.name())
-                .letter(relation.kind())
+                .letter(relation.kind().letter())
                 .number(relation.owner())
                 .list(relation.columns(), RelationForm::column)
                 .list(relation.indexes(), RelationForm::index)
@@ -58,7 +65,7 @@ final class RelationForm {
                 from.number(),
                 from.number(),
                 from.text(),
-                from.letter(),
+                RelationKind.of(from.letter()),
                 from.number(),
                 from.list(RelationForm::column),
                 from.list(RelationForm::index),
@@ -83,11 +90,14 @@ final class RelationForm {
                 .number(trigger.function())
                 .flag(trigger.isBefore())
                 .flag(trigger.isForEachRow())
-                .text(trigger.events())
+                .text(
+                        trigger.events().stream()
+                                .map(event -> String.valueOf(event.letter()))
+                                .collect(Collectors.joining()))
                 .numbers(trigger.columns())
                 .optional(trigger.condition())
                 .list(trigger.arguments(), FieldSink::text)
-                .letter(trigger.enabled())
+                .letter(trigger.enabled().letter())
                 .flag(trigger.isConstraint())
                 .flag(trigger.isDeferrable())
                 .flag(trigger.isDeferred())
@@ -103,11 +113,11 @@ final class RelationForm {
                 from.number(),
                 from.flag(),
                 from.flag(),
-                from.text(),
+                from.text().chars().mapToObj(letter -> TriggerEvent.of((char) letter)).toList(),
                 from.numbers(),
                 from.optional(),
                 from.list(FieldSource::text),
-                from.letter(),
+                TriggerFiring.of(from.letter()),
                 from.flag(),
                 from.flag(),
                 from.flag(),
@@ -134,7 +144,7 @@ final class RelationForm {
                 .number(column.typmod())
                 .flag(column.isNotNull())
                 .optional(column.defaultText())
-                .letter(column.identity())
+                .letter(column.identity().letter())
                 .flag(column.isGenerated())
                 .flag(column.isDropped())
                 .optional(column.missing())
@@ -151,7 +161,7 @@ final class RelationForm {
                 from.number(),
                 from.flag(),
                 from.optional(),
-                from.letter(),
+                IdentityKind.of(from.letter()),
                 from.flag(),
                 from.flag(),
                 from.optional(),
@@ -223,7 +233,7 @@ final class RelationForm {
     private static void constraint(FieldSink to, Constraint constraint) {
         to.number(constraint.oid())
                 .text(constraint.name())
-                .letter(constraint.kind())
+                .letter(constraint.kind().letter())
                 .numbers(constraint.columns())
                 .number(constraint.index())
                 .optional(constraint.expression())
@@ -238,7 +248,7 @@ final class RelationForm {
         return new Constraint(
                 from.number(),
                 from.text(),
-                from.letter(),
+                ConstraintKind.of(from.letter()),
                 from.numbers(),
                 from.number(),
                 from.optional(),
@@ -252,9 +262,9 @@ final class RelationForm {
     private static void foreign(FieldSink to, Foreign foreign) {
         to.number(foreign.table())
                 .numbers(foreign.columns())
-                .letter(foreign.onUpdate())
-                .letter(foreign.onDelete())
-                .letter(foreign.match())
+                .letter(foreign.onUpdate().letter())
+                .letter(foreign.onDelete().letter())
+                .letter(foreign.match().letter())
                 .numbers(foreign.setColumns());
     }
 
@@ -262,9 +272,9 @@ final class RelationForm {
         return new Foreign(
                 from.number(),
                 from.numbers(),
-                from.letter(),
-                from.letter(),
-                from.letter(),
+                ForeignKeyAction.of(from.letter()),
+                ForeignKeyAction.of(from.letter()),
+                ForeignKeyMatch.of(from.letter()),
                 from.numbers());
     }
 

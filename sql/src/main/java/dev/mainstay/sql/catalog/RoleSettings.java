@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;
 
@@ -14,10 +15,10 @@ public record RoleSettings(int database, int role, Map<String, String> values)
     /// Among those of [#SYSTEM], `work_mem@n2` holds on that member instead of `work_mem`.
     public static final char ON_MEMBER = '@';
 
-    static final Key SYSTEM_KEY = CatalogKeys.object('s', SYSTEM, 0);
+    static final Key SYSTEM_KEY = CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, SYSTEM, 0);
 
     @Override
     public Key key() {
-        return CatalogKeys.object('s', database, role);
+        return CatalogKeys.object(CatalogPrefix.ROLE_SETTINGS, database, role);
     }
 }

@@ -1,5 +1,10 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.ParallelSafety;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,17 +25,17 @@ public record Routine(
         int oid,
         int namespace,
         String name,
-        char kind,
+        RoutineKind kind,
         int owner,
         String language,
         List<Parameter> parameters,
         int returnType,
         boolean returnsSet,
-        char volatility,
+        Volatility volatility,
         boolean isStrict,
         boolean isSecurityDefiner,
         boolean isLeakproof,
-        char parallel,
+        ParallelSafety parallel,
         String cost,
         String rows,
         Map<String, String> settings,
@@ -44,10 +49,13 @@ public record Routine(
     /// @param name empty if it has none
     /// @param mode i in, o out, b both, v variadic, t table
     /// @param defaultText SQL, or null
-    public record Parameter(String name, char mode, int type, @Nullable String defaultText) {
+    public record Parameter(
+            String name, ParameterMode mode, int type, @Nullable String defaultText) {
 
         public boolean isInput() {
-            return mode == 'i' || mode == 'b' || mode == 'v';
+            return mode == ParameterMode.IN
+                    || mode == ParameterMode.INOUT
+                    || mode == ParameterMode.VARIADIC;
         }
     }
 
@@ -73,6 +81,6 @@ public record Routine(
 
     @Override
     public Key key() {
-        return CatalogKeys.object('f', oid);
+        return CatalogKeys.object(CatalogPrefix.ROUTINE, oid);
     }
 }

@@ -1,6 +1,10 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Routine.Parameter;
+import dev.mainstay.sql.kind.ParallelSafety;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
 
 /// A [Routine]'s fields in their stored order; new ones come last.
 final class RoutineForm {
@@ -11,17 +15,17 @@ final class RoutineForm {
         to.number(routine.oid())
                 .number(routine.namespace())
                 .text(routine.name())
-                .letter(routine.kind())
+                .letter(routine.kind().letter())
                 .number(routine.owner())
                 .text(routine.language())
                 .list(routine.parameters(), RoutineForm::parameter)
                 .number(routine.returnType())
                 .flag(routine.returnsSet())
-                .letter(routine.volatility())
+                .letter(routine.volatility().letter())
                 .flag(routine.isStrict())
                 .flag(routine.isSecurityDefiner())
                 .flag(routine.isLeakproof())
-                .letter(routine.parallel())
+                .letter(routine.parallel().letter())
                 .text(routine.cost())
                 .text(routine.rows());
         StoredForm.settings(to, routine.settings())
@@ -35,17 +39,17 @@ final class RoutineForm {
                 from.number(),
                 from.number(),
                 from.text(),
-                from.letter(),
+                RoutineKind.of(from.letter()),
                 from.number(),
                 from.text(),
                 from.list(RoutineForm::parameter),
                 from.number(),
                 from.flag(),
-                from.letter(),
+                Volatility.of(from.letter()),
                 from.flag(),
                 from.flag(),
                 from.flag(),
-                from.letter(),
+                ParallelSafety.of(from.letter()),
                 from.text(),
                 from.text(),
                 from.texts(),
@@ -56,12 +60,13 @@ final class RoutineForm {
 
     private static void parameter(FieldSink to, Parameter parameter) {
         to.text(parameter.name())
-                .letter(parameter.mode())
+                .letter(parameter.mode().letter())
                 .number(parameter.type())
                 .optional(parameter.defaultText());
     }
 
     private static Parameter parameter(FieldSource from) {
-        return new Parameter(from.text(), from.letter(), from.number(), from.optional());
+        return new Parameter(
+                from.text(), ParameterMode.of(from.letter()), from.number(), from.optional());
     }
 }

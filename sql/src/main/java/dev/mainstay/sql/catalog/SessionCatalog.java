@@ -36,10 +36,10 @@ public final class SessionCatalog {
     private final Map<Integer, Boolean> endings = new TreeMap<>();
 
     /// Changes up to `change`, over what was committed at `base`.
-    private record Own(long change, long base, Snapshot snapshot) {}
+    private record Own(long change, long base, CatalogSnapshot snapshot) {}
 
     /// The last answer of [#current], with the epochs of the catalogs that it was made of.
-    private record Merged(long seen, long newest, Snapshot snapshot) {}
+    private record Merged(long seen, long newest, CatalogSnapshot snapshot) {}
 
     private @Nullable Merged merged;
 
@@ -48,8 +48,8 @@ public final class SessionCatalog {
     }
 
     /// The catalog for the statement that the transaction has begun. Its search path is that of a
-    /// new session; see [Snapshot#withSearchPath].
-    public Snapshot snapshot(Transaction transaction) {
+    /// new session; see [CatalogSnapshot#withSearchPath].
+    public CatalogSnapshot snapshot(Transaction transaction) {
         var committed = store.committed(transaction);
         if (!transaction.equals(owner) || touched.isEmpty()) {
             return committed;
@@ -69,7 +69,7 @@ public final class SessionCatalog {
 
     /// As [#snapshot], but with REPEATABLE READ and SERIALIZABLE the newest catalog that this node
     /// has: see [NewestCatalog].
-    public Snapshot current(Transaction transaction, Database database) {
+    public CatalogSnapshot current(Transaction transaction, Database database) {
         var seen = snapshot(transaction);
         if (transaction.isolation() == Transaction.Isolation.READ_COMMITTED) {
             return seen;
@@ -97,14 +97,14 @@ public final class SessionCatalog {
                     new Merged(
                             seen.epoch(),
                             newest.epoch(),
-                            Snapshot.of(objects, -CHANGES.incrementAndGet(), seen));
+                            CatalogSnapshot.of(objects, -CHANGES.incrementAndGet(), seen));
             merged = known;
         }
         return known.snapshot;
     }
 
     /// The newest catalog that this node has, without any transaction's own changes.
-    Snapshot newest(Database database, Recency recency) {
+    CatalogSnapshot newest(Database database, Recency recency) {
         var reader = database.begin(Transaction.Isolation.READ_COMMITTED, true, 0);
         try {
             reader.setRecency(recency);
@@ -115,13 +115,13 @@ public final class SessionCatalog {
         }
     }
 
-    private Snapshot withOwn(Transaction transaction, Snapshot committed) {
+    private CatalogSnapshot withOwn(Transaction transaction, CatalogSnapshot committed) {
         var objects = new HashMap<>(committed.byKey());
         for (var key : touched) {
             var row = transaction.get(key.bytes());
             var object =
                     row == null
-                            ? BuiltIn.all().get(key)
+                            ? BuiltInObjects.all().get(key)
                             : StoredForm.decode(key.bytes(), row.value(), row.offset());
             if (object == null) {
                 objects.remove(key);
@@ -130,11 +130,11 @@ public final class SessionCatalog {
             }
         }
         // No other snapshot has this epoch, not even one with the same changes over another base.
-        return Snapshot.of(objects, -CHANGES.incrementAndGet());
+        return CatalogSnapshot.of(objects, -CHANGES.incrementAndGet());
     }
 
     /// What was committed before the transaction's view, without its own changes.
-    Snapshot committed(Transaction transaction) {
+    CatalogSnapshot committed(Transaction transaction) {
         return store.committed(transaction);
     }
 

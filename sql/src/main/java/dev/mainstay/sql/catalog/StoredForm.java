@@ -2,8 +2,10 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -48,9 +50,9 @@ public final class StoredForm {
             case DefaultGrants g ->
                     to.number(g.role())
                             .number(g.namespace())
-                            .letter(g.kind())
+                            .letter(g.letter())
                             .list(g.list(), StoredForm::grant);
-            case Membership m ->
+            case RoleMembership m ->
                     to.number(m.role()).number(m.member()).number(m.grantor()).flag(m.isAdmin());
             case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
             case TableStatistics s ->
@@ -79,34 +81,36 @@ public final class StoredForm {
         }
         var from = new FieldSource(ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
         return switch ((char) key[1]) {
-            case 'r' -> RelationForm.read(from);
-            case 'f' -> RoutineForm.read(from);
-            case 't' -> type(from);
-            case 'n' -> new Namespace(from.number(), from.text(), from.number());
-            case 'u' -> role(from);
-            case 'd' ->
+            case CatalogPrefix.RELATION -> RelationForm.read(from);
+            case CatalogPrefix.ROUTINE -> RoutineForm.read(from);
+            case CatalogPrefix.TYPE -> type(from);
+            case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
+            case CatalogPrefix.ROLE -> role(from);
+            case CatalogPrefix.COMMENT ->
                     Comment.fromStored(from.number(), from.number(), from.number(), from.text());
-            case 'a' ->
+            case CatalogPrefix.GRANTS ->
                     new Grants(
                             from.number(),
                             from.number(),
                             from.number(),
                             from.list(StoredForm::grant));
-            case 'p' ->
+            case CatalogPrefix.DEFAULT_GRANTS ->
                     new DefaultGrants(
                             from.number(),
                             from.number(),
-                            from.letter(),
+                            DefaultGrants.kindOf(from.letter()),
                             from.list(StoredForm::grant));
-            case 'm' -> new Membership(from.number(), from.number(), from.number(), from.flag());
-            case 's' -> new RoleSettings(from.number(), from.number(), from.texts());
-            case 'q' ->
+            case CatalogPrefix.ROLE_MEMBERSHIP ->
+                    new RoleMembership(from.number(), from.number(), from.number(), from.flag());
+            case CatalogPrefix.ROLE_SETTINGS ->
+                    new RoleSettings(from.number(), from.number(), from.texts());
+            case CatalogPrefix.STATISTICS ->
                     new TableStatistics(
                             from.number(),
                             from.int64(),
                             from.int64(),
                             from.list(StoredForm::statistics));
-            case 'x' ->
+            case CatalogPrefix.EXTENSION ->
                     new Extension(
                             Extension.fromStored(from.number()),
                             from.text(),
@@ -195,7 +199,7 @@ public final class StoredForm {
         to.number(type.oid())
                 .number(type.namespace())
                 .text(type.name())
-                .letter(type.kind())
+                .letter(type.kind().letter())
                 .number(type.owner())
                 .number(type.array())
                 .list(type.labels(), StoredForm::label)
@@ -215,7 +219,7 @@ public final class StoredForm {
                 from.number(),
                 from.number(),
                 from.text(),
-                from.letter(),
+                TypeKind.of(from.letter()),
                 from.number(),
                 from.number(),
                 from.list(StoredForm::label),

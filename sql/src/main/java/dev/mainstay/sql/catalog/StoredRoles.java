@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,13 +22,13 @@ public final class StoredRoles {
 
     public static Map<String, Role> in(ReadView view) {
         var roles = new HashMap<Integer, Role>();
-        for (var object : BuiltIn.all().values()) {
+        for (var object : BuiltInObjects.all().values()) {
             if (object instanceof Role role) {
                 roles.put(role.oid(), role);
             }
         }
-        var from = CatalogKeys.object('u').bytes();
-        var to = CatalogKeys.object((char) ('u' + 1)).bytes();
+        var from = CatalogKeys.object(CatalogPrefix.ROLE).bytes();
+        var to = CatalogKeys.object((byte) (CatalogPrefix.ROLE + 1)).bytes();
         try (var rows = view.records(from, to, false)) {
             while (rows.next()) {
                 if (StoredForm.decode(rows.key(), rows.value(), VALUE_AT) instanceof Role role) {

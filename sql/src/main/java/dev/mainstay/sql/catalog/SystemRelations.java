@@ -1,6 +1,8 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.seed.Seed;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,7 +43,7 @@ final class SystemRelations {
             to.add(
                     relation(
                             row,
-                            BuiltIn.PG_CATALOG,
+                            BuiltInObjects.PG_CATALOG,
                             columns.getOrDefault(oid, List.of()),
                             views.get(row.text("relname")),
                             row.oid("reltype")));
@@ -61,7 +63,7 @@ final class SystemRelations {
                 to.add(
                         relation(
                                 row,
-                                BuiltIn.INFORMATION_SCHEMA,
+                                BuiltInObjects.INFORMATION_SCHEMA,
                                 columns.getOrDefault(oid, List.of()),
                                 views.get(row.text("relname")),
                                 0)));
@@ -75,7 +77,7 @@ final class SystemRelations {
                 Integer.parseInt(row.text("atttypmod")),
                 isNotNull,
                 null,
-                (char) 0,
+                IdentityKind.NONE,
                 false,
                 false,
                 null,
@@ -94,8 +96,8 @@ final class SystemRelations {
                 row.oid("oid"),
                 namespace,
                 row.text("relname"),
-                row.letter("relkind"),
-                BuiltIn.SUPERUSER,
+                RelationKind.of(row.letter("relkind")),
+                BuiltInObjects.SUPERUSER,
                 List.copyOf(columns),
                 List.of(),
                 List.of(),

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 
@@ -27,6 +28,6 @@ public record TableStatistics(int relation, long rows, long analyzed, List<Colum
 
     @Override
     public Key key() {
-        return CatalogKeys.object('q', relation);
+        return CatalogKeys.object(CatalogPrefix.STATISTICS, relation);
     }
 }

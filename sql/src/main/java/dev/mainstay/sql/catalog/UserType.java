@@ -1,6 +1,8 @@
 package dev.mainstay.sql.catalog;
 
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,7 @@ public record UserType(
         int oid,
         int namespace,
         String name,
-        char kind,
+        TypeKind kind,
         int owner,
         int array,
         List<EnumValue> labels,
@@ -55,6 +57,6 @@ public record UserType(
 
     @Override
     public Key key() {
-        return CatalogKeys.object('t', oid);
+        return CatalogKeys.object(CatalogPrefix.TYPE, oid);
     }
 }

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.catalog.Contents.Name;
+import dev.mainstay.sql.catalog.CatalogContents.Name;
+import dev.mainstay.sql.kind.TypeCategory;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.DomainCodec;
@@ -116,7 +118,7 @@ final class UserTypes {
         return switch (source.object) {
             case UserType type when source.isArray -> array(oid, source, type.oid());
             case Relation relation when source.isArray -> array(oid, source, relation.rowType());
-            case UserType type when type.kind() == 'e' -> enumeration(type);
+            case UserType type when type.kind() == TypeKind.ENUM -> enumeration(type);
             case UserType type -> domain(type);
             case Relation relation -> composite(relation);
             default -> throw new IllegalStateException("no type: " + source.object);
@@ -129,9 +131,9 @@ final class UserTypes {
                 oid,
                 source.name.namespace(),
                 source.name.name(),
-                'b',
+                TypeKind.BASE,
                 -1,
-                'A',
+                TypeCategory.ARRAY,
                 false,
                 element.delimiter(),
                 elementOid,
@@ -144,7 +146,7 @@ final class UserTypes {
     }
 
     private static PgType enumeration(UserType type) {
-        return userType(type, 4, 'E', ',', new EnumCodec(type.name(), type.labels()));
+        return userType(type, 4, TypeCategory.ENUM, ',', new EnumCodec(type.name(), type.labels()));
     }
 
     private PgType domain(UserType type) {
@@ -154,7 +156,7 @@ final class UserTypes {
     }
 
     private static PgType userType(
-            UserType type, int length, char category, char delimiter, Codec codec) {
+            UserType type, int length, TypeCategory category, char delimiter, Codec codec) {
         return new PgType(
                 type.oid(),
                 type.namespace(),
@@ -183,9 +185,9 @@ final class UserTypes {
                 relation.rowType(),
                 relation.namespace(),
                 relation.name(),
-                'c',
+                TypeKind.COMPOSITE,
                 -1,
-                'C',
+                TypeCategory.COMPOSITE,
                 false,
                 ',',
                 0,

@@ -1,12 +1,11 @@
 package dev.mainstay.sql.change;
 
+import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.PastCatalogs;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.function.session.ChangeHistory.Request;
-import dev.mainstay.sql.txn.Present;
+import dev.mainstay.sql.service.ChangeHistory.Request;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
 import dev.mainstay.statemachine.mvcc.ReadView;
@@ -34,11 +33,11 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     private final CatalogView present;
     private final Request request;
     private final long deadline;
-    private final Wanted wanted;
+    private final TableFilter wanted;
     private final ArrayDeque<Object> ready = new ArrayDeque<>();
 
     /// What comes before all changes; null if nothing does, or no longer.
-    private @Nullable FirstRows first;
+    private @Nullable InitialSnapshot first;
 
     /// All transactions up to this LSN were given.
     private long done;
@@ -60,21 +59,21 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         deadline = System.nanoTime() + TimeUnit.MICROSECONDS.toNanos(request.waitMicros());
         var after = request.after();
         if (after == null) {
-            var transaction = env.service(Present.class).transaction();
+            var transaction = env.session().current().transaction();
             done = tables.database.seenLsn(transaction);
-            wanted = new Wanted(env, present, request.tables());
-            first = new FirstRows(transaction, forms(), wanted, present, done);
+            wanted = new TableFilter(env, present, request.tables());
+            first = new InitialSnapshot(transaction, forms(), wanted, present, done);
             return;
         }
         // Positions are unsigned for users. None ever gets so far.
         done = after < 0 ? Long.MAX_VALUE : after;
         try (var view = tables.database.open()) {
-            wanted = new Wanted(env, catalogAtBegin(view), request.tables());
+            wanted = new TableFilter(env, catalogAtBegin(view), request.tables());
         }
     }
 
-    private StoredForms forms() {
-        return StoredForms.of(PastCatalogs.plain(present), tables.layouts);
+    private TablesByStorage forms() {
+        return TablesByStorage.of(CatalogHistory.plain(present), tables.layouts);
     }
 
     private CatalogView catalogAtBegin(ReadView view) {

@@ -37,7 +37,7 @@ final class ChangeRow {
     static PgRecord of(
             Changed transaction,
             String operation,
-            TableForm table,
+            ChangeFormat table,
             @Nullable PgArray before,
             @Nullable PgArray now) {
         return row(

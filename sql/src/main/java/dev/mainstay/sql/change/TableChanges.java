@@ -1,9 +1,9 @@
 package dev.mainstay.sql.change;
 
-import dev.mainstay.sql.catalog.PastCatalogs;
+import dev.mainstay.sql.catalog.CatalogHistory;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.function.session.ChangeHistory;
-import dev.mainstay.sql.table.Layouts;
+import dev.mainstay.sql.service.ChangeHistory;
+import dev.mainstay.sql.table.TableLayouts;
 import dev.mainstay.sql.txn.Database;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class TableChanges {
 
     final Database database;
-    final PastCatalogs catalogs = new PastCatalogs();
-    final Layouts layouts = new Layouts();
+    final CatalogHistory catalogs = new CatalogHistory();
+    final TableLayouts layouts = new TableLayouts();
 
     public TableChanges(Database database) {
         this.database = database;
@@ -24,12 +24,12 @@ public final class TableChanges {
         return new ChangeHistory() {
             @Override
             public long lsnOf(long revision) {
-                return Revisions.lsnOf(database, revision);
+                return RevisionLsns.lsnOf(database, revision);
             }
 
             @Override
             public long revisionOf(long lsn) {
-                return Revisions.revisionOf(database, lsn);
+                return RevisionLsns.revisionOf(database, lsn);
             }
 
             @Override

@@ -3,7 +3,7 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.table.TableLayout;
-import dev.mainstay.sql.txn.Leftovers;
+import dev.mainstay.sql.txn.DeadRanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows.Changed;
 import dev.mainstay.statemachine.mvcc.ChangeRows.Touched;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -25,13 +25,13 @@ final class TransactionRows {
     static final long ROW_BYTES = 200;
 
     private final TableChanges changes;
-    private final Wanted wanted;
+    private final TableFilter wanted;
     private final CatalogView present;
     private final Consumer<Object> to;
 
     private final CatalogView before;
     private final CatalogView then;
-    private final StoredForms forms;
+    private final TablesByStorage forms;
 
     private final Set<Integer> told = new HashSet<>();
 
@@ -44,13 +44,13 @@ final class TransactionRows {
     /// What was looked up last: rows of a table come one after the other.
     private int lastStorage;
 
-    private @Nullable TableForm lastForm;
+    private @Nullable ChangeFormat lastForm;
 
     private long bytes;
 
     TransactionRows(
             TableChanges changes,
-            Wanted wanted,
+            TableFilter wanted,
             CatalogView present,
             ReadView view,
             Changed first,
@@ -64,7 +64,7 @@ final class TransactionRows {
                 changesCatalog(first)
                         ? changes.catalogs.at(view, first.revision() - 1, present)
                         : then;
-        forms = StoredForms.of(then, changes.layouts);
+        forms = TablesByStorage.of(then, changes.layouts);
         // First of all, since rows may come by a key that lies before that of their table.
         for (var touched : first.touched()) {
             if (touched.key().bytes()[0] == Keyspace.CATALOG) {
@@ -93,7 +93,7 @@ final class TransactionRows {
             return true;
         }
         table(part, key);
-        var range = touched.isPut() ? null : Leftovers.filledAhead(key);
+        var range = touched.isPut() ? null : DeadRanges.filledAhead(key);
         return range == null || all(view, part, range, bytesMax);
     }
 
@@ -107,7 +107,7 @@ final class TransactionRows {
     private void add(
             Changed part,
             String operation,
-            TableForm table,
+            ChangeFormat table,
             @Nullable Version old,
             @Nullable Version now,
             Key key) {
@@ -118,7 +118,7 @@ final class TransactionRows {
                         part, operation, table, table.values(key, old), table.values(key, now)));
     }
 
-    private @Nullable TableForm wanted(int storage) {
+    private @Nullable ChangeFormat wanted(int storage) {
         if (storage != lastStorage) {
             var table = forms.table(storage);
             lastForm = table == null || !wanted.has(table, then) ? null : forms.form(table);
@@ -151,7 +151,7 @@ final class TransactionRows {
         var now = then.relation(oid);
         boolean isSame = old == null || (now != null && now.storage() == old.storage());
         if (old != null && !isSame && wanted.has(old, before)) {
-            var form = StoredForms.of(before, changes.layouts).form(old);
+            var form = TablesByStorage.of(before, changes.layouts).form(old);
             add(part, now == null ? "DROP" : "TRUNCATE", form, null, null, NO_KEY);
         }
     }

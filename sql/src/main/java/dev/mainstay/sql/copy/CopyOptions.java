@@ -3,7 +3,7 @@ package dev.mainstay.sql.copy;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.Encodings;
+import dev.mainstay.sql.setting.ClientEncodings;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -255,12 +255,12 @@ public record CopyOptions(
             if (option == null) {
                 return client;
             }
-            var name = Encodings.canonical(text("encoding", ""));
+            var name = ClientEncodings.canonical(text("encoding", ""));
             if (name == null) {
                 throw invalid("argument to option \"encoding\" must be a valid encoding name")
                         .at(option.location() + 1);
             }
-            return name.equals("UTF8") ? StandardCharsets.UTF_8 : Encodings.charset(name);
+            return name.equals("UTF8") ? StandardCharsets.UTF_8 : ClientEncodings.charset(name);
         }
 
         private static SqlException syntax(String message) {

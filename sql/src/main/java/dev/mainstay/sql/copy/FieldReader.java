@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.memory.ByteSink;
+import dev.mainstay.sql.memory.CheckedByteStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -158,7 +158,7 @@ final class FieldReader {
 
     private void add(byte c) {
         if (length == scratch.length) {
-            scratch = ByteSink.grow(scratch, length + 1L);
+            scratch = CheckedByteStream.grow(scratch, length + 1L);
         }
         scratch[length++] = c;
     }

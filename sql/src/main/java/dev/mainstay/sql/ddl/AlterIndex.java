@@ -8,16 +8,16 @@ import java.util.List;
 /// ALTER INDEX, but for its name.
 final class AlterIndex {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
-    AlterIndex(Ddl ddl) {
+    AlterIndex(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
-    void run(Ddl.Found found, List<AlterTableCmd> actions) {
+    void run(DdlStatement.Found found, List<AlterTableCmd> actions) {
         var index = found.index();
         if (index == null) {
-            throw Errors.wrongKind(found.name(), "an index");
+            throw DdlErrors.wrongKind(found.name(), "an index");
         }
         var options = index.options();
         for (var action : actions) {

@@ -6,15 +6,15 @@ import dev.mainstay.sql.ast.TableStmt.AlterTableStmt;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 
 /// ALTER TABLE and its like: each action changes a draft of the descriptor; what the rows need is
 /// done once, at the end.
 final class AlterTable {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
-    AlterTable(Ddl ddl) {
+    AlterTable(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
@@ -36,7 +36,7 @@ final class AlterTable {
             return;
         }
         ddl.checkUnused(relation, "ALTER TABLE");
-        var alteration = new Alteration(ddl, relation);
+        var alteration = new AlterTableState(ddl, relation);
         for (var action : statement.cmds()) {
             checkKind(relation, action);
             alteration.queue.add(action);
@@ -46,7 +46,7 @@ final class AlterTable {
                         .anyMatch(action ->
                                 action instanceof AlterTableCmd.AddColumn
                                         || action instanceof AlterTableCmd.DropColumn);
-        var views = hasOtherColumns ? Rewording.ofViews(ddl, relation.oid()) : null;
+        var views = hasOtherColumns ? StoredSqlRewrite.ofViews(ddl, relation.oid()) : null;
         alteration.run();
         if (views != null) {
             views.finish();
@@ -63,12 +63,12 @@ final class AlterTable {
                                 AlterTableCmd.ColumnOptions _,
                                 AlterTableCmd.ClusterOn _,
                                 AlterTableCmd.RelOptions _ ->
-                                TableLock.SHARE_UPDATE_EXCLUSIVE;
+                                TableLockMode.SHARE_UPDATE_EXCLUSIVE;
                         case AlterTableCmd.AddConstraint(var constraint)
                                 when constraint.fk() != null ->
-                                TableLock.SHARE_ROW_EXCLUSIVE;
-                        case AlterTableCmd.SwitchTrigger _ -> TableLock.SHARE_ROW_EXCLUSIVE;
-                        default -> TableLock.ACCESS_EXCLUSIVE;
+                                TableLockMode.SHARE_ROW_EXCLUSIVE;
+                        case AlterTableCmd.SwitchTrigger _ -> TableLockMode.SHARE_ROW_EXCLUSIVE;
+                        default -> TableLockMode.ACCESS_EXCLUSIVE;
                     };
             strongest = Math.max(strongest, mode);
         }
@@ -79,18 +79,18 @@ final class AlterTable {
     private static void checkKind(Relation relation, AlterTableCmd action) {
         boolean isFine =
                 switch (relation.kind()) {
-                    case 'r' -> true;
-                    case 'v' ->
+                    case TABLE -> true;
+                    case VIEW ->
                             action instanceof AlterTableCmd.ColumnDefault
                                     || action instanceof AlterTableCmd.ChangeOwner
                                     || action instanceof AlterTableCmd.RelOptions;
-                    case 'c' ->
+                    case COMPOSITE_TYPE ->
                             action instanceof AlterTableCmd.AddColumn
                                     || action instanceof AlterTableCmd.DropColumn
                                     || action instanceof AlterTableCmd.AlterColumnType
                                     || action instanceof AlterTableCmd.ChangeOwner;
-                    case 'S' -> action instanceof AlterTableCmd.ChangeOwner;
-                    default ->
+                    case SEQUENCE -> action instanceof AlterTableCmd.ChangeOwner;
+                    case INDEX, MATERIALIZED_VIEW, PARTITIONED_TABLE ->
                             action instanceof AlterTableCmd.ChangeOwner
                                     || action instanceof AlterTableCmd.RelOptions
                                     || action instanceof AlterTableCmd.SetStatistics
@@ -101,9 +101,9 @@ final class AlterTable {
         if (!isFine) {
             var kinds =
                     switch (relation.kind()) {
-                        case 'v' -> "views";
-                        case 'm' -> "materialized views";
-                        case 'S' -> "sequences";
+                        case VIEW -> "views";
+                        case MATERIALIZED_VIEW -> "materialized views";
+                        case SEQUENCE -> "sequences";
                         default -> "composite types";
                     };
             throw new SqlException(

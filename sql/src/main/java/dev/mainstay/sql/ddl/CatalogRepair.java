@@ -1,23 +1,23 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.KeyVersions;
+import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.SessionCatalog;
-import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,9 +35,9 @@ public final class CatalogRepair {
 
     private final Transaction transaction;
     private final CatalogEditor editor;
-    private final Snapshot catalog;
+    private final CatalogSnapshot catalog;
     private final List<String> report = new ArrayList<>();
-    private final Set<Node> restored = new HashSet<>();
+    private final Set<ObjectAddress> restored = new HashSet<>();
 
     private CatalogRepair(Transaction transaction, CatalogEditor editor) {
         this.transaction = transaction;
@@ -67,7 +67,7 @@ public final class CatalogRepair {
             return changed.build();
         });
         transaction.lockTable(
-                table.oid(), table.key().bytes(), TableLock.SHARE, Transaction.Wait.BLOCK);
+                table.oid(), table.key().bytes(), TableLockMode.SHARE, Transaction.Wait.BLOCK);
         editor.put(draft.build());
     }
 
@@ -100,9 +100,10 @@ public final class CatalogRepair {
     private void check(CatalogObject object) {
         for (var missing : ObjectReferences.missing(object, catalog)) {
 
-            if (missing.catalog() == BuiltIn.CLASS_ROLE) {
+            if (missing.catalog() == BuiltInObjects.CLASS_ROLE) {
                 restoreRole(missing);
-            } else if (missing.catalog() == BuiltIn.CLASS_NAMESPACE && !name(object).isEmpty()) {
+            } else if (missing.catalog() == BuiltInObjects.CLASS_NAMESPACE
+                    && !name(object).isEmpty()) {
                 restoreSchema(missing);
             } else if (!name(object).isEmpty()) {
                 report.add(
@@ -123,7 +124,7 @@ public final class CatalogRepair {
         };
     }
 
-    private void restoreRole(Node missing) {
+    private void restoreRole(ObjectAddress missing) {
         if (restored.add(missing)) {
             var name = "lost_role_" + Integer.toUnsignedString(missing.object());
             editor.put(
@@ -144,12 +145,12 @@ public final class CatalogRepair {
         }
     }
 
-    private void restoreSchema(Node missing) {
+    private void restoreSchema(ObjectAddress missing) {
         if (!restored.add(missing)) {
             return;
         }
         var name = "lost_schema_" + Integer.toUnsignedString(missing.object());
-        editor.put(new Namespace(missing.object(), name, BuiltIn.SUPERUSER));
+        editor.put(new Namespace(missing.object(), name, BuiltInObjects.SUPERUSER));
         report.add("a dropped schema still had objects, and is back as " + name);
         for (var object : List.copyOf(editor.objects())) {
             if (!(object instanceof Relation relation)) {

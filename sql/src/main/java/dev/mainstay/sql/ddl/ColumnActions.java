@@ -5,9 +5,10 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.system.Dependencies;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,10 +16,10 @@ import java.util.Locale;
 /// Actions on one column that leave rows alone: defaults, identity, hints.
 final class ColumnActions {
 
-    private final Alteration table;
-    private final Ddl ddl;
+    private final AlterTableState table;
+    private final DdlStatement ddl;
 
-    ColumnActions(Alteration table) {
+    ColumnActions(AlterTableState table) {
         this.table = table;
         this.ddl = table.ddl;
     }
@@ -26,7 +27,7 @@ final class ColumnActions {
     void apply(AlterTableCmd action) {
         switch (action) {
             case AlterTableCmd.ColumnDefault change ->
-                    Alteration.unplaced(() -> setDefault(change));
+                    AlterTableState.unplaced(() -> setDefault(change));
             case AlterTableCmd.DropExpression drop -> dropExpression(drop);
             case AlterTableCmd.SetStatistics(var name, _, int value) ->
                     set(
@@ -87,9 +88,9 @@ final class ColumnActions {
     private void setDefault(AlterTableCmd.ColumnDefault action) {
         var column = table.column(action.name());
         var written = action.def();
-        if (column.identity() != 0) {
+        if (column.identity() != IdentityKind.NONE) {
             var error =
-                    Errors.syntax(
+                    DdlErrors.syntax(
                             "column \"%s\" of relation \"%s\" is an identity column"
                                     .formatted(column.name(), table.draft.name));
             throw written == null
@@ -98,7 +99,7 @@ final class ColumnActions {
         }
         if (column.isGenerated()) {
             var error =
-                    Errors.syntax(
+                    DdlErrors.syntax(
                             "column \"%s\" of relation \"%s\" is a generated column"
                                     .formatted(column.name(), table.draft.name));
             throw written == null
@@ -110,8 +111,8 @@ final class ColumnActions {
             table.draft.change(column, changed -> changed.withDefault(null));
             table.draft.refer(column.number(), List.of());
         } else {
-            var value = new StoredTexts(ddl).value(written, new ColumnDraft(column), null);
-            Columns.setDefault(table.draft, column, value);
+            var value = new StoredSqlWriter(ddl).value(written, new ColumnDraft(column), null);
+            ColumnDdl.setDefault(table.draft, column, value);
         }
     }
 
@@ -149,7 +150,7 @@ final class ColumnActions {
         if (!column.isNotNull()) {
             throw state(column, "must be declared NOT NULL before identity can be added");
         }
-        if (column.identity() != 0) {
+        if (column.identity() != IdentityKind.NONE) {
             throw state(column, "is already an identity column");
         }
         if (column.defaultText() != null) {
@@ -157,7 +158,7 @@ final class ColumnActions {
         }
         var options = new SequenceOptions(ddl, action.def().options(), true);
         var sequence =
-                new Sequences(ddl)
+                new SequenceDdl(ddl)
                         .create(
                                 table.draft,
                                 column.name(),
@@ -170,7 +171,7 @@ final class ColumnActions {
     }
 
     private Relation sequence(Column column) {
-        var sequence = new Sequences(ddl).of(table.draft.oid, column.number());
+        var sequence = new SequenceDdl(ddl).of(table.draft.oid, column.number());
         if (sequence == null) {
             throw new IllegalStateException("no sequence behind " + column.name());
         }
@@ -179,13 +180,13 @@ final class ColumnActions {
 
     private void setIdentity(AlterTableCmd.SetIdentity action) {
         var column = table.column(action.name());
-        if (column.identity() == 0) {
+        if (column.identity() == IdentityKind.NONE) {
             throw state(column, "is not an identity column");
         }
         var options = new java.util.ArrayList<DefElem>();
         for (var option : action.options()) {
             if (option.defname().equals("generated")) {
-                char kind = String.valueOf(option.text()).charAt(0);
+                IdentityKind kind = IdentityKind.of(String.valueOf(option.text()).charAt(0));
                 table.draft.change(column, changed -> changed.withIdentity(kind));
             } else {
                 options.add(option);
@@ -193,13 +194,13 @@ final class ColumnActions {
         }
         if (!options.isEmpty()) {
             var sequence = sequence(column);
-            ddl.put(new Sequences(ddl).alter(sequence, new SequenceOptions(ddl, options, true)));
+            ddl.put(new SequenceDdl(ddl).alter(sequence, new SequenceOptions(ddl, options, true)));
         }
     }
 
     private void dropIdentity(AlterTableCmd.DropIdentity action) {
         var column = table.column(action.name());
-        if (column.identity() == 0) {
+        if (column.identity() == IdentityKind.NONE) {
             var error = state(column, "is not an identity column");
             if (!action.missingOk()) {
                 throw error;
@@ -209,13 +210,15 @@ final class ColumnActions {
         }
         var sequence = sequence(column);
         var owned = sequence.sequence();
-        table.draft.change(column, changed -> changed.withIdentity((char) 0));
+        table.draft.change(column, changed -> changed.withIdentity(IdentityKind.NONE));
         if (owned != null) {
             // On its own, it can be dropped.
-            var alone = Sequences.withOwner(sequence, owned, 0, 0);
+            var alone = SequenceDdl.withOwner(sequence, owned, 0, 0);
             ddl.put(alone);
-            new Drops(ddl)
-                    .drop(List.of(Dependencies.relation(alone.oid(), 0)), DropBehavior.RESTRICT);
+            new ObjectRemoval(ddl)
+                    .drop(
+                            List.of(ObjectDependencies.relation(alone.oid(), 0)),
+                            DropBehavior.RESTRICT);
         }
     }
 }

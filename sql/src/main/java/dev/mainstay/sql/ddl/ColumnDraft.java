@@ -1,6 +1,7 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.kind.IdentityKind;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ final class ColumnDraft {
     int typmod = -1;
     boolean isNotNull;
     @Nullable String defaultText;
-    char identity;
+    IdentityKind identity = IdentityKind.NONE;
     boolean isGenerated;
     boolean isDropped;
     @Nullable String missing;
@@ -75,7 +76,7 @@ final class ColumnDraft {
         return this;
     }
 
-    ColumnDraft withIdentity(char kind) {
+    ColumnDraft withIdentity(IdentityKind kind) {
         identity = kind;
         return this;
     }

@@ -6,12 +6,12 @@ import dev.mainstay.sql.error.SqlState;
 /// Which types a column may have: values must be storable, and finite.
 final class ColumnTypes {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
     /// The row type of the table or composite type that gets the column; 0 if it is new.
     private final int rowType;
 
-    ColumnTypes(Ddl ddl, int rowType) {
+    ColumnTypes(DdlStatement ddl, int rowType) {
         this.ddl = ddl;
         this.rowType = rowType;
     }
@@ -22,12 +22,12 @@ final class ColumnTypes {
             return;
         }
         switch (type.kind()) {
-            case 'p' ->
-                    throw Errors.invalidTable(
+            case PSEUDO ->
+                    throw DdlErrors.invalidTable(
                             "column \"%s\" has pseudo-type %s"
-                                    .formatted(column, new StoredTexts(ddl).typeName(oid)));
-            case 'd' -> check(column, type.base());
-            case 'c' -> checkParts(oid, type.relation());
+                                    .formatted(column, new StoredSqlWriter(ddl).typeName(oid)));
+            case DOMAIN -> check(column, type.base());
+            case COMPOSITE -> checkParts(oid, type.relation());
             default -> {
                 if (type.isArray()) {
                     check(column, type.element());
@@ -41,7 +41,7 @@ final class ColumnTypes {
             throw new SqlException(
                     SqlState.INVALID_TABLE_DEFINITION,
                     "composite type %s cannot be made a member of itself"
-                            .formatted(new StoredTexts(ddl).typeName(oid)));
+                            .formatted(new StoredSqlWriter(ddl).typeName(oid)));
         }
         var parts = ddl.view().relation(relation);
         if (rowType == 0 || parts == null) {

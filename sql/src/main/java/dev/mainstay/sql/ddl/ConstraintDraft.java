@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.TableElement.Attributes;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Foreign;
+import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,7 @@ final class ConstraintDraft {
 
     final int oid;
     String name;
-    final char kind;
+    final ConstraintKind kind;
     List<Integer> columns = List.of();
     int index;
     @Nullable String expression;
@@ -21,7 +22,7 @@ final class ConstraintDraft {
     boolean isValidated = true;
     boolean isNoInherit = true;
 
-    ConstraintDraft(int oid, String name, char kind) {
+    ConstraintDraft(int oid, String name, ConstraintKind kind) {
         this.oid = oid;
         this.name = name;
         this.kind = kind;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SortBy;
 import dev.mainstay.sql.ast.TableElement.IndexElem;
@@ -9,29 +9,30 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Relation.Reference;
-import dev.mainstay.sql.catalog.system.IndexColumns;
-import dev.mainstay.sql.catalog.system.Storage;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.system.IndexColumns;
+import dev.mainstay.sql.system.TypeStorage;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 
 /// CREATE INDEX. CONCURRENTLY builds it like any other.
 final class CreateIndex {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
-    CreateIndex(Ddl ddl) {
+    CreateIndex(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
     void run(IndexStmt statement) {
         var method = method(statement.accessMethod());
         var found = ddl.get(statement.relation());
-        if (found.kind() != 'r' && found.kind() != 'm') {
+        if (found.kind() != RelationKind.TABLE && found.kind() != RelationKind.MATERIALIZED_VIEW) {
             throw new SqlException(
                     SqlState.WRONG_OBJECT_TYPE,
                     "cannot create index on relation \"" + found.name() + "\"");
@@ -39,11 +40,11 @@ final class CreateIndex {
         ddl.permissions().checkOwner(found);
         ddl.permissions().checkCreate(found.relation().namespace());
         var table = found.relation();
-        ddl.lock(table, TableLock.SHARE);
+        ddl.lock(table, TableLockMode.SHARE);
         ddl.checkUnused(table, "CREATE INDEX");
         var given = statement.idxname();
         if (given != null
-                && new NewRelations(ddl)
+                && new NameAvailability(ddl)
                         .exists(table.namespace(), given, statement.ifNotExists())) {
             return;
         }
@@ -71,8 +72,8 @@ final class CreateIndex {
         var where = statement.whereClause();
         if (where != null) {
             var condition =
-                    new StoredTexts(ddl)
-                            .condition(where, table.build(), ExpressionPlace.INDEX_PREDICATE);
+                    new StoredSqlWriter(ddl)
+                            .condition(where, table.build(), DdlExpressionKind.INDEX_PREDICATE);
             checkImmutable(condition, "index predicate");
             index.predicate = condition.text();
             references.addAll(condition.references(index.oid, table.oid));
@@ -85,10 +86,10 @@ final class CreateIndex {
     }
 
     private String name(Index index, Relation table) {
-        return new Naming(ddl)
+        return new GeneratedNames(ddl)
                 .relation(
                         table.name(),
-                        Naming.columns(IndexColumns.names(table, index)),
+                        GeneratedNames.columns(IndexColumns.names(table, index)),
                         "idx",
                         table.namespace(),
                         false);
@@ -130,7 +131,7 @@ final class CreateIndex {
         if (name != null) {
             var found = table.column(name);
             if (found == null) {
-                Columns.checkNoIndex(name);
+                ColumnDdl.checkNoIndex(name);
                 throw new SqlException(
                         SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
             }
@@ -138,7 +139,7 @@ final class CreateIndex {
             type = found.type();
             collation = found.collation();
         } else if (expression != null) {
-            var key = new StoredTexts(ddl).key(expression, table.build());
+            var key = new StoredSqlWriter(ddl).key(expression, table.build());
             checkImmutable(key, "index expression");
             type = key.expression().type();
             if (key.expression() instanceof Expr.Var plain && plain.attribute() > 0) {
@@ -147,14 +148,14 @@ final class CreateIndex {
                 collation = table.build().column(column).collation();
             } else {
                 text = key.text();
-                collation = Storage.of(type, ddl.view()).collation();
+                collation = TypeStorage.of(type, ddl.view()).collation();
                 references.addAll(key.references(index, table.oid));
             }
         } else {
             throw new IllegalStateException("an index column without name and expression");
         }
         if (!collationName.isEmpty()) {
-            collation = Columns.collation(ddl, type, collationName, 0);
+            collation = ColumnDdl.collation(ddl, type, collationName, 0);
         }
         boolean isDescending = element.ordering() == SortBy.Dir.DESC;
         boolean areNullsFirst =
@@ -182,7 +183,7 @@ final class CreateIndex {
         }
         var column = table.column(name);
         if (column == null) {
-            Columns.checkNoIndex(name);
+            ColumnDdl.checkNoIndex(name);
             throw new SqlException(
                     SqlState.UNDEFINED_COLUMN, "column \"" + name + "\" does not exist");
         }
@@ -199,12 +200,12 @@ final class CreateIndex {
         }
     }
 
-    private void checkImmutable(StoredTexts.Stored text, String what) {
+    private void checkImmutable(StoredSqlWriter.Stored text, String what) {
         requireImmutable(text, what);
         checkConstants(text.expression());
     }
 
-    static void requireImmutable(StoredTexts.Stored text, String what) {
+    static void requireImmutable(StoredSqlWriter.Stored text, String what) {
         if (!text.isImmutable()) {
             throw new SqlException(
                     SqlState.INVALID_OBJECT_DEFINITION,

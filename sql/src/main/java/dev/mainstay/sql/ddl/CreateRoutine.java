@@ -1,18 +1,21 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.ObjectStmt.AlterFunctionStmt;
 import dev.mainstay.sql.ast.ObjectStmt.CreateFunctionStmt;
 import dev.mainstay.sql.ast.ObjectStmt.FunctionParameter;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.routine.Functions;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.routine.RoutineExecutor;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -23,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /// CREATE and ALTER of functions and procedures.
 final class CreateRoutine {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final Set<Reference> references = new LinkedHashSet<>();
 
-    CreateRoutine(Ddl ddl) {
+    CreateRoutine(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
@@ -37,7 +40,7 @@ final class CreateRoutine {
         var draft = new RoutineDraft();
         draft.namespace = namespace;
         draft.name = name;
-        draft.kind = statement.isProcedure() ? 'p' : 'f';
+        draft.kind = statement.isProcedure() ? RoutineKind.PROCEDURE : RoutineKind.FUNCTION;
         draft.owner = ddl.owner();
         draft.parameters = parameters(statement.parameters());
         result(draft, statement.returnType());
@@ -59,7 +62,7 @@ final class CreateRoutine {
         // It may call itself.
         ddl.put(routine);
         if (!"off".equals(ddl.context.env().setting("check_function_bodies"))) {
-            Functions.check(routine, ddl.view(), ddl.context.env().formats());
+            RoutineExecutor.check(routine, ddl.view(), ddl.context.env().formats());
         }
     }
 
@@ -67,13 +70,13 @@ final class CreateRoutine {
         var parameters = new ArrayList<Parameter>();
         boolean hasDefault = false;
         for (var parameter : written) {
-            char mode =
+            ParameterMode mode =
                     switch (parameter.mode()) {
-                        case DEFAULT, IN -> 'i';
-                        case OUT -> 'o';
-                        case INOUT -> 'b';
-                        case VARIADIC -> 'v';
-                        case TABLE -> 't';
+                        case DEFAULT, IN -> ParameterMode.IN;
+                        case OUT -> ParameterMode.OUT;
+                        case INOUT -> ParameterMode.INOUT;
+                        case VARIADIC -> ParameterMode.VARIADIC;
+                        case TABLE -> ParameterMode.TABLE;
                     };
             var name = parameter.name() == null ? "" : parameter.name();
             checkNew(parameters, name, mode);
@@ -83,7 +86,7 @@ final class CreateRoutine {
             if (value != null) {
                 text = defaultOf(value, type);
                 hasDefault = true;
-            } else if (hasDefault && "ibv".indexOf(mode) >= 0) {
+            } else if (hasDefault && mode.isInput()) {
                 throw invalid(
                         "input parameters after one with a default value must also have"
                                 + " defaults");
@@ -93,21 +96,26 @@ final class CreateRoutine {
         return parameters;
     }
 
-    private static void checkNew(List<Parameter> before, String name, char mode) {
+    private static void checkNew(List<Parameter> before, String name, ParameterMode mode) {
         if (name.isEmpty()) {
             return;
         }
         for (var other : before) {
             // An OUT parameter may be called as an IN one, for the sake of old functions in SQL.
-            boolean mayMeet = (mode == 'i') != (other.mode() == 'i') && mode != 't';
-            if (other.name().equals(name) && (!mayMeet || other.mode() == 'b' || mode == 'b')) {
+            boolean mayMeet =
+                    (mode == ParameterMode.IN) != (other.mode() == ParameterMode.IN)
+                            && mode != ParameterMode.TABLE;
+            if (other.name().equals(name)
+                    && (!mayMeet
+                            || other.mode() == ParameterMode.INOUT
+                            || mode == ParameterMode.INOUT)) {
                 throw invalid("parameter name \"" + name + "\" used more than once");
             }
         }
     }
 
-    private String defaultOf(dev.mainstay.sql.ast.Expression value, int type) {
-        var stored = new StoredTexts(ddl).parameter(value, type);
+    private String defaultOf(Expression value, int type) {
+        var stored = new StoredSqlWriter(ddl).parameter(value, type);
         references.addAll(stored.references(0, 0));
         return stored.text();
     }
@@ -134,7 +142,7 @@ final class CreateRoutine {
         var known = ddl.view().type(type);
         if (known != null && Integer.compareUnsigned(type, CatalogKeys.FIRST_OID) >= 0) {
             int named = known.isArray() ? known.element() : type;
-            references.add(new Reference(0, BuiltIn.CLASS_TYPE, named, 0));
+            references.add(new Reference(0, BuiltInObjects.CLASS_TYPE, named, 0));
         }
         return type;
     }
@@ -145,30 +153,30 @@ final class CreateRoutine {
         var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
         var found = ddl.find(schema, names.get(names.size() - 2));
         if (found == null) {
-            throw Errors.noRelation(names.get(names.size() - 2));
+            throw DdlErrors.noRelation(names.get(names.size() - 2));
         }
         var column = found.relation().column(names.getLast());
         if (column == null) {
-            throw Errors.noColumn(names.getLast(), found.name());
+            throw DdlErrors.noColumn(names.getLast(), found.name());
         }
         ddl.notice(
                 "type reference %s%%TYPE converted to %s"
                         .formatted(
                                 String.join(".", names),
-                                new StoredTexts(ddl).typeName(column.type())));
+                                new StoredSqlWriter(ddl).typeName(column.type())));
         return column.type();
     }
 
     private void result(RoutineDraft draft, @Nullable TypeName written) {
-        var outputs = draft.parameters.stream().filter(p -> "obt".indexOf(p.mode()) >= 0).toList();
+        var outputs = draft.parameters.stream().filter(p -> p.mode().isOutput()).toList();
         int implied =
                 outputs.isEmpty()
                         ? 0
-                        : outputs.size() == 1 && draft.kind == 'f'
+                        : outputs.size() == 1 && draft.kind == RoutineKind.FUNCTION
                                 ? outputs.getFirst().type()
                                 : Oids.RECORD;
         if (written == null) {
-            if (implied == 0 && draft.kind == 'f') {
+            if (implied == 0 && draft.kind == RoutineKind.FUNCTION) {
                 throw invalid("function result type must be specified");
             }
             draft.returnType = implied == 0 ? Oids.VOID : implied;
@@ -179,7 +187,7 @@ final class CreateRoutine {
         if (implied != 0 && implied != draft.returnType) {
             throw invalid(
                     "function result type must be %s because of OUT parameters"
-                            .formatted(new StoredTexts(ddl).typeName(implied)));
+                            .formatted(new StoredSqlWriter(ddl).typeName(implied)));
         }
     }
 
@@ -243,7 +251,9 @@ final class CreateRoutine {
                             "\"%s\" is a %s."
                                     .formatted(
                                             known.name(),
-                                            known.kind() == 'p' ? "procedure" : "function"));
+                                            known.kind() == RoutineKind.PROCEDURE
+                                                    ? "procedure"
+                                                    : "function"));
         }
         var problem = difference(known, draft);
         if (problem != null) {
@@ -251,7 +261,9 @@ final class CreateRoutine {
                     .withHint(
                             "Use DROP %s %s first."
                                     .formatted(
-                                            known.kind() == 'p' ? "PROCEDURE" : "FUNCTION",
+                                            known.kind() == RoutineKind.PROCEDURE
+                                                    ? "PROCEDURE"
+                                                    : "FUNCTION",
                                             new RoutineNames(ddl).signature(known)));
         }
         draft.oid = known.oid();
@@ -287,7 +299,7 @@ final class CreateRoutine {
 
     private static List<String> outputs(List<Parameter> parameters) {
         return parameters.stream()
-                .filter(parameter -> "obt".indexOf(parameter.mode()) >= 0)
+                .filter(parameter -> parameter.mode().isOutput())
                 .map(parameter -> parameter.name() + " " + parameter.type())
                 .toList();
     }

@@ -8,6 +8,8 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.CreateStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Persistence;
+import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// CREATE TABLE: columns first, then what is said about them together: keys, checks, references.
 final class CreateTable {
 
-    private final Ddl ddl;
-    private final Naming naming;
-    private final Columns columns;
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
+    private final ColumnDdl columns;
 
-    private final List<Keys.Wanted> keys = new ArrayList<>();
+    private final List<KeyConstraintDdl.Wanted> keys = new ArrayList<>();
     private final List<Constraint> checks = new ArrayList<>();
 
     /// A reference and the columns that refer.
@@ -27,10 +29,10 @@ final class CreateTable {
 
     private final List<Referring> references = new ArrayList<>();
 
-    CreateTable(Ddl ddl) {
+    CreateTable(DdlStatement ddl) {
         this.ddl = ddl;
-        this.naming = new Naming(ddl);
-        this.columns = new Columns(ddl, naming);
+        this.naming = new GeneratedNames(ddl);
+        this.columns = new ColumnDdl(ddl, naming);
     }
 
     void run(CreateStmt statement) {
@@ -40,7 +42,7 @@ final class CreateTable {
             return;
         }
         draft.options = StorageParameters.TABLE.read(statement.options());
-        new Endings(ddl).remember(draft, statement.oncommit());
+        new OnCommitActions(ddl).remember(draft, statement.oncommit());
         var likes = new ArrayList<LikeClause>();
         for (var element : statement.tableElts()) {
             switch (element) {
@@ -61,11 +63,11 @@ final class CreateTable {
                 columns.finish(draft, column);
             }
         }
-        new Keys(ddl, naming).add(draft, keys);
-        checks.forEach(check -> new Checks(ddl, naming).add(draft, check));
+        new KeyConstraintDdl(ddl, naming).add(draft, keys);
+        checks.forEach(check -> new CheckConstraintDdl(ddl, naming).add(draft, check));
         likes.forEach(like -> like.addRest(draft));
         references.forEach(reference ->
-                new ForeignKeys(ddl, naming).add(draft, reference.constraint, reference.columns));
+                new ForeignKeyDdl(ddl, naming).add(draft, reference.constraint, reference.columns));
         ddl.put(draft.build());
         columns.sequences.forEach(ddl::put);
         likes.forEach(like -> like.addComments(draft));
@@ -87,10 +89,15 @@ final class CreateTable {
     @Nullable RelationDraft begin(RangeVar name, boolean ifNotExists) {
         int namespace = namespace(name);
         var table = name.relname();
-        if (new NewRelations(ddl).exists(namespace, table, ifNotExists)) {
+        if (new NameAvailability(ddl).exists(namespace, table, ifNotExists)) {
             return null;
         }
-        return draft(ddl, namespace, table, 'r', name.relpersistence() == 'u');
+        return draft(
+                ddl,
+                namespace,
+                table,
+                RelationKind.TABLE,
+                name.relpersistence() == Persistence.UNLOGGED);
     }
 
     private int namespace(RangeVar name) {
@@ -102,11 +109,15 @@ final class CreateTable {
     }
 
     /// A new relation that has rows, with their type.
-    static RelationDraft draft(Ddl ddl, int namespace, String name, char kind, boolean isUnlogged) {
+    static RelationDraft draft(
+            DdlStatement ddl, int namespace, String name, RelationKind kind, boolean isUnlogged) {
         ddl.checkCreatable(namespace, name);
-        new NewRelations(ddl).checkRowType(namespace, name);
+        new NameAvailability(ddl).checkRowType(namespace, name);
         var draft = new RelationDraft(ddl.newOid(), namespace, name, kind, ddl.owner());
-        draft.storage = kind == 'r' || kind == 'm' ? draft.oid : 0;
+        draft.storage =
+                kind == RelationKind.TABLE || kind == RelationKind.MATERIALIZED_VIEW
+                        ? draft.oid
+                        : 0;
         draft.rowArrayType = ddl.newOid();
         draft.rowType = ddl.newOid();
         draft.session = ddl.session(namespace);
@@ -118,9 +129,9 @@ final class CreateTable {
         switch (constraint.contype()) {
             case PRIMARY, UNIQUE -> {
                 if (constraint.indexname() != null) {
-                    throw Errors.syntax("USING INDEX is not supported in CREATE TABLE");
+                    throw DdlErrors.syntax("USING INDEX is not supported in CREATE TABLE");
                 }
-                keys.add(new Keys.Wanted(constraint, on));
+                keys.add(new KeyConstraintDdl.Wanted(constraint, on));
             }
             case CHECK -> checks.add(constraint);
             case FOREIGN -> {

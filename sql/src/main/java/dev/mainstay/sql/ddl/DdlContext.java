@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
 

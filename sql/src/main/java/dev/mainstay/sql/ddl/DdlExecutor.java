@@ -17,7 +17,7 @@ public final class DdlExecutor {
     /// Answers the number of rows that CREATE TABLE AS and its like wrote, else -1. Later
     /// statements of the transaction see the change.
     public static long run(Statement statement, DdlContext context) {
-        return run(context, ddl -> new Dispatch(ddl).run(statement));
+        return run(context, ddl -> new DdlDispatcher(ddl).run(statement));
     }
 
     /// Does what temporary tables do when their transaction commits. Call it before.
@@ -25,7 +25,7 @@ public final class DdlExecutor {
         run(
                 context,
                 ddl -> {
-                    new Endings(ddl).run();
+                    new OnCommitActions(ddl).run();
                     return -1;
                 });
     }
@@ -44,7 +44,7 @@ public final class DdlExecutor {
         }
     }
 
-    private static long run(DdlContext context, ToLongFunction<Ddl> work) {
+    private static long run(DdlContext context, ToLongFunction<DdlStatement> work) {
         var transaction = context.transaction();
         int mark = transaction.mark();
         boolean mayRestart = transaction.tables().isSnapshotReplaceable();
@@ -56,7 +56,7 @@ public final class DdlExecutor {
                             .withSearchPath(path.searchPath(), path.creationNamespace());
             var editor =
                     new CatalogEditor(context.database(), transaction, context.catalog(), before);
-            var ddl = new Ddl(context, editor);
+            var ddl = new DdlStatement(context, editor);
             try {
                 long rows = work.applyAsLong(ddl);
                 transaction.nextCommand();

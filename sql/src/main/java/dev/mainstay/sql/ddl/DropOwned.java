@@ -1,20 +1,21 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.RoleStmt.DropOwnedStmt;
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.catalog.system.Dependencies;
-import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.system.ObjectDependencies;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// DROP OWNED: what roles have made, and what they were granted. Afterwards they can be dropped.
 final class DropOwned {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final Set<Integer> roles = new LinkedHashSet<>();
 
-    DropOwned(Ddl ddl) {
+    DropOwned(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
@@ -35,7 +36,7 @@ final class DropOwned {
         for (var spec : statement.roles()) {
             int role = ddl.role(spec);
             if (!ddl.permissions().isMemberOf(role)) {
-                throw Permissions.denied("permission denied to drop objects");
+                throw DdlPermissions.denied("permission denied to drop objects");
             }
             if (Integer.compareUnsigned(role, CatalogKeys.FIRST_OID) < 0) {
                 throw new SqlException(
@@ -45,7 +46,7 @@ final class DropOwned {
             }
             roles.add(role);
         }
-        var targets = new ArrayList<Node>();
+        var targets = new ArrayList<ObjectAddress>();
         for (var object : List.copyOf(ddl.view().objects())) {
             switch (object) {
                 case Grants grants -> revoke(grants);
@@ -58,22 +59,22 @@ final class DropOwned {
                 }
             }
         }
-        new Drops(ddl).drop(targets, statement.behavior());
+        new ObjectRemoval(ddl).drop(targets, statement.behavior());
     }
 
-    private @Nullable Node owned(CatalogObject object) {
+    private @Nullable ObjectAddress owned(CatalogObject object) {
         return switch (object) {
             case Relation r when roles.contains(r.owner()) && !isPart(r) ->
-                    r.kind() == 'c'
-                            ? new Node(BuiltIn.CLASS_TYPE, r.rowType(), 0)
-                            : Dependencies.relation(r.oid(), 0);
+                    r.kind() == RelationKind.COMPOSITE_TYPE
+                            ? new ObjectAddress(BuiltInObjects.CLASS_TYPE, r.rowType(), 0)
+                            : ObjectDependencies.relation(r.oid(), 0);
             case Namespace n when roles.contains(n.owner()) ->
-                    new Node(BuiltIn.CLASS_NAMESPACE, n.oid(), 0);
+                    new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, n.oid(), 0);
             case UserType t when roles.contains(t.owner()) ->
-                    new Node(BuiltIn.CLASS_TYPE, t.oid(), 0);
-            case Routine f when roles.contains(f.owner()) -> Dependencies.procedure(f.oid());
+                    new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0);
+            case Routine f when roles.contains(f.owner()) -> ObjectDependencies.procedure(f.oid());
             case Extension e when roles.contains(e.owner()) ->
-                    new Node(BuiltIn.CLASS_EXTENSION, e.oid(), 0);
+                    new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, e.oid(), 0);
             default -> null;
         };
     }
@@ -111,13 +112,13 @@ final class DropOwned {
         int oid = grants.object();
         CatalogObject object =
                 switch (grants.catalog()) {
-                    case BuiltIn.CLASS_RELATION -> view.relation(oid);
-                    case BuiltIn.CLASS_PROCEDURE -> view.routine(oid);
-                    case BuiltIn.CLASS_TYPE -> view.userType(oid);
-                    case BuiltIn.CLASS_NAMESPACE -> view.namespace(oid);
+                    case BuiltInObjects.CLASS_RELATION -> view.relation(oid);
+                    case BuiltInObjects.CLASS_PROCEDURE -> view.routine(oid);
+                    case BuiltInObjects.CLASS_TYPE -> view.userType(oid);
+                    case BuiltInObjects.CLASS_NAMESPACE -> view.namespace(oid);
                     default -> null;
                 };
-        var target = object == null ? null : FollowingGrants.target(object);
+        var target = object == null ? null : OwnerGrants.target(object);
         return target == null ? null : target.owner();
     }
 

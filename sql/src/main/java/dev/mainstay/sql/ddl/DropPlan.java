@@ -2,12 +2,13 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.catalog.system.Dependencies;
-import dev.mainstay.sql.catalog.system.Dependencies.Edge;
-import dev.mainstay.sql.catalog.system.Dependencies.Node;
-import dev.mainstay.sql.deparse.Descriptions;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.deparse.ObjectDescriptions;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.DependencyType;
+import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.system.ObjectDependencies.Edge;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,27 +25,27 @@ final class DropPlan {
     private static final int REPORTED_MAX = 100;
 
     private final Map<Integer, List<Edge>> byObject = new HashMap<>();
-    private final Map<Node, Edge> owners = new HashMap<>();
-    private final Descriptions descriptions;
+    private final Map<ObjectAddress, Edge> owners = new HashMap<>();
+    private final ObjectDescriptions descriptions;
 
     /// What goes, in the order in which PostgreSQL finds it, with what made it go; null for what
     /// the statement names.
-    private final Map<Node, @Nullable Edge> found = new LinkedHashMap<>();
+    private final Map<ObjectAddress, @Nullable Edge> found = new LinkedHashMap<>();
 
-    private final Set<Node> targets = new java.util.HashSet<>();
+    private final Set<ObjectAddress> targets = new java.util.HashSet<>();
 
     DropPlan(CatalogView catalog) {
-        descriptions = new Descriptions(catalog);
-        for (var edge : Dependencies.of(catalog)) {
+        descriptions = new ObjectDescriptions(catalog);
+        for (var edge : ObjectDependencies.of(catalog)) {
             byObject.computeIfAbsent(edge.on().object(), _ -> new ArrayList<>()).add(edge);
-            if (edge.type() == 'i') {
+            if (edge.type() == DependencyType.INTERNAL) {
                 owners.put(edge.dependent(), edge);
             }
         }
     }
 
     /// Everything that goes with the targets, they included, dependent things first.
-    List<Node> of(List<Node> wanted) {
+    List<ObjectAddress> of(List<ObjectAddress> wanted) {
         targets.addAll(wanted);
         wanted.forEach(this::checkIsWhole);
         for (var target : wanted) {
@@ -55,10 +56,12 @@ final class DropPlan {
     }
 
     /// Tells what [#of] has found beside the targets and their parts. 2BP01 with RESTRICT.
-    void report(List<Node> wanted, DropBehavior behavior, NoticeTo notices) {
+    void report(List<ObjectAddress> wanted, DropBehavior behavior, NoticeTo notices) {
         var reported = new ArrayList<Edge>();
         for (var edge : found.values()) {
-            if (edge != null && edge.type() == 'n' && !isTarget(edge.dependent())) {
+            if (edge != null
+                    && edge.type() == DependencyType.NORMAL
+                    && !isTarget(edge.dependent())) {
                 reported.addFirst(edge);
             }
         }
@@ -70,15 +73,15 @@ final class DropPlan {
         }
     }
 
-    private boolean goesWithItsWhole(Node node) {
+    private boolean goesWithItsWhole(ObjectAddress node) {
         return node.column() != 0
                 && !targets.contains(node)
-                && found.containsKey(new Node(node.catalog(), node.object(), 0));
+                && found.containsKey(new ObjectAddress(node.catalog(), node.object(), 0));
     }
 
-    private boolean isTarget(Node node) {
+    private boolean isTarget(ObjectAddress node) {
         return targets.contains(node)
-                || targets.contains(new Node(node.catalog(), node.object(), 0));
+                || targets.contains(new ObjectAddress(node.catalog(), node.object(), 0));
     }
 
     /// Where NOTICEs go.
@@ -88,7 +91,7 @@ final class DropPlan {
     }
 
     /// A part can't be dropped by itself.
-    private void checkIsWhole(Node target) {
+    private void checkIsWhole(ObjectAddress target) {
         var owner = owners.get(target);
         if (owner != null && !targets.contains(owner.on())) {
             var whole = descriptions.of(owner.on());
@@ -100,10 +103,13 @@ final class DropPlan {
         }
     }
 
-    private void visit(Node node, @Nullable Edge by) {
+    private void visit(ObjectAddress node, @Nullable Edge by) {
         if (found.containsKey(node)) {
             var known = found.get(node);
-            if (known != null && by != null && known.type() == 'n' && by.type() != 'n') {
+            if (known != null
+                    && by != null
+                    && known.type() == DependencyType.NORMAL
+                    && by.type() != DependencyType.NORMAL) {
                 found.put(node, by);
             }
             return;
@@ -131,7 +137,7 @@ final class DropPlan {
     }
 
     /// What is a part of something else takes the whole with it.
-    private void follow(Edge edge, Node by) {
+    private void follow(Edge edge, ObjectAddress by) {
         var dependent = edge.dependent();
         var owner = owners.get(dependent);
         if (owner != null && !owner.equals(edge) && !isGoing(owner.on())) {
@@ -141,12 +147,12 @@ final class DropPlan {
         }
     }
 
-    private boolean isGoing(Node node) {
+    private boolean isGoing(ObjectAddress node) {
         return found.containsKey(node)
-                || found.containsKey(new Node(node.catalog(), node.object(), 0));
+                || found.containsKey(new ObjectAddress(node.catalog(), node.object(), 0));
     }
 
-    private SqlException refusal(List<Node> wanted, List<Edge> reported) {
+    private SqlException refusal(List<ObjectAddress> wanted, List<Edge> reported) {
         var message =
                 wanted.size() == 1
                         ? "cannot drop %s because other objects depend on it"

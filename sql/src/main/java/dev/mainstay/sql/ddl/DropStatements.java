@@ -1,16 +1,20 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.analyze.TypeResolver;
 import dev.mainstay.sql.ast.ObjectStmt.DropStmt;
 import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.ast.TypeName;
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.catalog.system.Dependencies;
-import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /// DROP of whatever has a name.
 final class DropStatements {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
-    DropStatements(Ddl ddl) {
+    DropStatements(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
     void run(DropStmt statement) {
-        var nodes = new ArrayList<Node>();
+        var nodes = new ArrayList<ObjectAddress>();
         for (var object : statement.objects()) {
             var node = find(statement, object);
             if (node != null && !nodes.contains(node)) {
@@ -34,26 +38,26 @@ final class DropStatements {
             }
         }
         // Readers keep a dropped index in their snapshots.
-        int mode = statement.concurrent() ? TableLock.SHARE : TableLock.ACCESS_EXCLUSIVE;
-        new Drops(ddl, mode).drop(nodes, statement.behavior());
+        int mode = statement.concurrent() ? TableLockMode.SHARE : TableLockMode.ACCESS_EXCLUSIVE;
+        new ObjectRemoval(ddl, mode).drop(nodes, statement.behavior());
     }
 
     /// Null for what is missing, where that is fine.
-    private @Nullable Node find(DropStmt statement, ObjectWithArgs object) {
+    private @Nullable ObjectAddress find(DropStmt statement, ObjectWithArgs object) {
         return switch (statement.removeType()) {
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE ->
                     relation(statement, object.names());
             case TYPE, DOMAIN -> type(statement, object);
             case EXTENSION -> {
                 var name = object.names().getLast();
-                ExtensionStatements.checkDroppable(name);
-                var extension = new ExtensionStatements(ddl).find(name);
+                ExtensionDdl.checkDroppable(name);
+                var extension = new ExtensionDdl(ddl).find(name);
                 if (extension != null) {
                     ddl.permissions().checkOwner(extension);
                 }
                 yield extension == null
-                        ? absent(statement, ExtensionStatements.missing(name))
-                        : new Node(BuiltIn.CLASS_EXTENSION, extension.oid(), 0);
+                        ? absent(statement, ExtensionDdl.missing(name))
+                        : new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
             }
             case SCHEMA -> schema(statement, object.names().getFirst());
             case FUNCTION, PROCEDURE, ROUTINE, AGGREGATE -> routine(statement, object);
@@ -62,7 +66,7 @@ final class DropStatements {
         };
     }
 
-    private @Nullable Node trigger(DropStmt statement, ObjectWithArgs object) {
+    private @Nullable ObjectAddress trigger(DropStmt statement, ObjectWithArgs object) {
         var names = object.names();
         var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
         var found = ddl.find(schema, names.get(names.size() - 2));
@@ -72,8 +76,8 @@ final class DropStatements {
         for (var trigger : found.relation().triggers()) {
             if (trigger.name().equals(names.getLast())) {
                 ddl.permissions().checkOwner(found, "relation");
-                ddl.lock(found.relation(), TableLock.ACCESS_EXCLUSIVE);
-                return new Node(BuiltIn.CLASS_TRIGGER, trigger.oid(), 0);
+                ddl.lock(found.relation(), TableLockMode.ACCESS_EXCLUSIVE);
+                return new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
             }
         }
         // A transaction that has locked the table may yet create the trigger.
@@ -81,7 +85,7 @@ final class DropStatements {
         return missing(statement, object);
     }
 
-    private @Nullable Node routine(DropStmt statement, ObjectWithArgs object) {
+    private @Nullable ObjectAddress routine(DropStmt statement, ObjectWithArgs object) {
         Routine routine;
         try {
             routine = new RoutineNames(ddl).get(statement.removeType(), object);
@@ -94,14 +98,14 @@ final class DropStatements {
         if (!ddl.permissions().ownsSchema(routine.namespace())) {
             ddl.permissions().checkOwner(routine);
         }
-        return Dependencies.procedure(routine.oid());
+        return ObjectDependencies.procedure(routine.oid());
     }
 
-    private @Nullable Node relation(DropStmt statement, List<String> names) {
+    private @Nullable ObjectAddress relation(DropStmt statement, List<String> names) {
         var type = statement.removeType();
         var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
         if (schema != null && ddl.view().namespace(schema) == null) {
-            return absent(statement, Errors.noSchema(schema));
+            return absent(statement, DdlErrors.noSchema(schema));
         }
         var found = ddl.find(schema, names.getLast());
         var kind = type.words().toLowerCase(Locale.ROOT);
@@ -114,7 +118,7 @@ final class DropStatements {
                             kind + " \"" + names.getLast() + "\" does not exist"));
         }
         if (!RelationKinds.is(found.kind(), type)) {
-            throw Errors.wrongKind(found.name(), RelationKinds.article(type))
+            throw DdlErrors.wrongKind(found.name(), RelationKinds.article(type))
                     .withHint(
                             "Use DROP "
                                     + words(found.kind())
@@ -128,26 +132,26 @@ final class DropStatements {
             ddl.permissions().checkOwner(found);
         }
         ddl.checkChangeable(oid, found.name());
-        return Dependencies.relation(oid, 0);
+        return ObjectDependencies.relation(oid, 0);
     }
 
-    private static String words(char kind) {
+    private static String words(RelationKind kind) {
         return switch (kind) {
-            case 'v' -> "VIEW";
-            case 'm' -> "MATERIALIZED VIEW";
-            case 'S' -> "SEQUENCE";
-            case 'i' -> "INDEX";
-            case 'c' -> "TYPE";
-            default -> "TABLE";
+            case VIEW -> "VIEW";
+            case MATERIALIZED_VIEW -> "MATERIALIZED VIEW";
+            case SEQUENCE -> "SEQUENCE";
+            case INDEX -> "INDEX";
+            case COMPOSITE_TYPE -> "TYPE";
+            case TABLE, PARTITIONED_TABLE -> "TABLE";
         };
     }
 
-    private static String article(char kind) {
+    private static String article(RelationKind kind) {
         var words = words(kind).toLowerCase(Locale.ROOT);
-        return (kind == 'i' ? "an " : "a ") + words;
+        return (kind == RelationKind.INDEX ? "an " : "a ") + words;
     }
 
-    private @Nullable Node absent(DropStmt statement, SqlException error) {
+    private @Nullable ObjectAddress absent(DropStmt statement, SqlException error) {
         if (!statement.missingOk()) {
             throw error;
         }
@@ -155,27 +159,28 @@ final class DropStatements {
         return null;
     }
 
-    private @Nullable Node type(DropStmt statement, ObjectWithArgs object) {
+    private @Nullable ObjectAddress type(DropStmt statement, ObjectWithArgs object) {
         var written = object.type();
         if (written == null) {
             throw new IllegalStateException("DROP TYPE without a type");
         }
         var oid = resolve(written);
         if (oid == null) {
-            return absent(statement, Errors.noType(written.text()));
+            return absent(statement, DdlErrors.noType(written.text()));
         }
         var user = ddl.view().userType(oid);
-        if (statement.removeType() == ObjectType.DOMAIN && (user == null || user.kind() != 'd')) {
-            throw Errors.wrongKind(written.text(), "a domain");
+        if (statement.removeType() == ObjectType.DOMAIN
+                && (user == null || user.kind() != TypeKind.DOMAIN)) {
+            throw DdlErrors.wrongKind(written.text(), "a domain");
         }
-        if (Integer.compareUnsigned(oid, dev.mainstay.sql.catalog.CatalogKeys.FIRST_OID) < 0) {
+        if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
             throw new SqlException(
                     SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                     "cannot drop type %s because it is required by the database system"
-                            .formatted(new StoredTexts(ddl).typeName(oid)));
+                            .formatted(new StoredSqlWriter(ddl).typeName(oid)));
         }
         checkOwner(oid);
-        return new Node(BuiltIn.CLASS_TYPE, oid, 0);
+        return new ObjectAddress(BuiltInObjects.CLASS_TYPE, oid, 0);
     }
 
     private void checkOwner(int type) {
@@ -192,7 +197,7 @@ final class DropStatements {
 
     private @Nullable Integer resolve(TypeName written) {
         try {
-            return dev.mainstay.sql.analyze.TypeResolver.resolve(written, ddl.view()).type();
+            return TypeResolver.resolve(written, ddl.view()).type();
         } catch (SqlException e) {
             if (e.state() == SqlState.UNDEFINED_OBJECT
                     || e.state() == SqlState.INVALID_SCHEMA_NAME) {
@@ -202,26 +207,26 @@ final class DropStatements {
         }
     }
 
-    private @Nullable Node schema(DropStmt statement, String name) {
+    private @Nullable ObjectAddress schema(DropStmt statement, String name) {
         var namespace = ddl.view().namespace(name);
         if (namespace == null) {
-            return absent(statement, Errors.noSchema(name));
+            return absent(statement, DdlErrors.noSchema(name));
         }
         if (ddl.session(namespace.oid()) == 0) {
             ddl.permissions().checkOwner(namespace);
         }
-        if (BuiltIn.isFixed(namespace.oid())) {
+        if (BuiltInObjects.isFixed(namespace.oid())) {
             throw new SqlException(
                     SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
                     "cannot drop schema "
                             + name
                             + " because it is required by the database system");
         }
-        return new Node(BuiltIn.CLASS_NAMESPACE, namespace.oid(), 0);
+        return new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, namespace.oid(), 0);
     }
 
     /// Kinds of which there can be none: all are missing.
-    private @Nullable Node missing(DropStmt statement, ObjectWithArgs object) {
+    private @Nullable ObjectAddress missing(DropStmt statement, ObjectWithArgs object) {
         var type = statement.removeType();
         var kind = type.words().toLowerCase(Locale.ROOT);
         var names = object.names();
@@ -252,7 +257,7 @@ final class DropStatements {
                                         table);
                 var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
                 if (ddl.find(schema, names.get(names.size() - 2)) == null) {
-                    return absent(statement, Errors.noRelation(table));
+                    return absent(statement, DdlErrors.noRelation(table));
                 }
             }
             default -> {}

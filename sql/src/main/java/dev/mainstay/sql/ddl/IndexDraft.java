@@ -75,7 +75,7 @@ final class IndexDraft {
     }
 
     /// The index with the newest version in its outdated columns, under the same storage number.
-    static Index updated(Index index, Ddl ddl) {
+    static Index updated(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(index);
         draft.isValid = true;
         draft.parts =
@@ -89,7 +89,7 @@ final class IndexDraft {
     }
 
     /// The index under a new storage number, so that its entries must be made again.
-    static Index renumbered(Index index, Ddl ddl) {
+    static Index renumbered(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(updated(index, ddl));
         draft.storage = ddl.newOid();
         return draft.build();

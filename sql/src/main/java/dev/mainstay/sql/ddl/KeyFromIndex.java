@@ -6,13 +6,14 @@ import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
 
 /// ADD … USING INDEX: a unique index becomes a key.
 final class KeyFromIndex {
 
-    private final Alteration table;
+    private final AlterTableState table;
 
-    KeyFromIndex(Alteration table) {
+    KeyFromIndex(AlterTableState table) {
         this.table = table;
     }
 
@@ -21,7 +22,7 @@ final class KeyFromIndex {
         var index = index(String.valueOf(constraint.indexname()));
         boolean isPrimary = constraint.contype() == ConstrType.PRIMARY;
         if (isPrimary && draft.primary() != null) {
-            throw Errors.invalidTable(
+            throw DdlErrors.invalidTable(
                     "multiple primary keys for table \"" + draft.name + "\" are not allowed");
         }
         var given = constraint.conname();
@@ -30,7 +31,7 @@ final class KeyFromIndex {
             table.ddl.notice(
                     "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"%s\" to \"%s\""
                             .formatted(index.name(), name));
-            new NewRelations(table.ddl).exists(draft.namespace, name, false);
+            new NameAvailability(table.ddl).exists(draft.namespace, name, false);
         }
         draft.indexes.remove(index);
         var changed = new IndexDraft(index);
@@ -47,7 +48,11 @@ final class KeyFromIndex {
             }
             table.isRebuilt = true;
         }
-        var added = new ConstraintDraft(table.ddl.newOid(), name, isPrimary ? 'p' : 'u');
+        var added =
+                new ConstraintDraft(
+                        table.ddl.newOid(),
+                        name,
+                        isPrimary ? ConstraintKind.PRIMARY_KEY : ConstraintKind.UNIQUE);
         added.columns = key.parts().stream().map(Part::column).toList();
         added.index = key.oid();
         draft.constraints.add(added.with(constraint.attributes()).build());
@@ -65,7 +70,8 @@ final class KeyFromIndex {
 
     private void check(Index index) {
         for (var constraint : table.draft.constraints) {
-            if (constraint.kind() != 'f' && constraint.index() == index.oid()) {
+            if (constraint.kind() != ConstraintKind.FOREIGN_KEY
+                    && constraint.index() == index.oid()) {
                 throw new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                         "index \"" + index.name() + "\" is already associated with a constraint");

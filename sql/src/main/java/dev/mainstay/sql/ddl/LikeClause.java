@@ -1,10 +1,10 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TableElement.LikeOption;
 import dev.mainstay.sql.ast.TableElement.TableLikeClause;
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.Relation;
@@ -12,9 +12,12 @@ import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
-import dev.mainstay.sql.catalog.system.IndexColumns;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.system.IndexColumns;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// `LIKE other [INCLUDING …]` in CREATE TABLE.
 final class LikeClause {
 
-    private final Ddl ddl;
-    private final Naming naming;
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
     private final TableLikeClause clause;
     private final Relation source;
 
@@ -36,13 +39,13 @@ final class LikeClause {
     /// The new table's indexes and constraints by the oids of the source's.
     private final Map<Integer, Integer> copies = new LinkedHashMap<>();
 
-    LikeClause(Ddl ddl, Naming naming, TableLikeClause clause) {
+    LikeClause(DdlStatement ddl, GeneratedNames naming, TableLikeClause clause) {
         this.ddl = ddl;
         this.naming = naming;
         this.clause = clause;
         var found = ddl.get(clause.relation());
         this.source = found.relation();
-        if ("rvmc".indexOf(found.kind()) < 0) {
+        if (found.kind() == RelationKind.SEQUENCE) {
             throw new SqlException(
                             SqlState.WRONG_OBJECT_TYPE,
                             "relation \"" + found.name() + "\" is invalid in LIKE clause")
@@ -58,7 +61,7 @@ final class LikeClause {
         return clause.options().contains(option);
     }
 
-    void addColumns(RelationDraft table, Columns maker) {
+    void addColumns(RelationDraft table, ColumnDdl maker) {
         for (var column : source.columns()) {
             if (column.isDropped()) {
                 continue;
@@ -74,7 +77,7 @@ final class LikeClause {
         }
     }
 
-    private Column copy(RelationDraft table, Column column, int number, Columns maker) {
+    private Column copy(RelationDraft table, Column column, int number, ColumnDdl maker) {
         var copy = new ColumnDraft(number, column.name(), column.type());
         copy.typmod = column.typmod();
         copy.isNotNull = column.isNotNull();
@@ -88,7 +91,7 @@ final class LikeClause {
             settings.remove("compression");
         }
         copy.settings = Map.copyOf(settings);
-        if (column.identity() != 0 && has(LikeOption.IDENTITY)) {
+        if (column.identity() != IdentityKind.NONE && has(LikeOption.IDENTITY)) {
             copy.identity = column.identity();
             maker.sequences.add(identity(table, column, number));
         }
@@ -103,7 +106,7 @@ final class LikeClause {
     }
 
     private Relation identity(RelationDraft table, Column column, int number) {
-        var sequences = new Sequences(ddl);
+        var sequences = new SequenceDdl(ddl);
         var known = sequences.of(source.oid(), column.number());
         var made =
                 sequences.create(
@@ -116,7 +119,7 @@ final class LikeClause {
         if (known == null || known.sequence() == null) {
             return made;
         }
-        return Sequences.withOwner(
+        return SequenceDdl.withOwner(
                 withSequence(made, known.sequence()), known.sequence(), table.oid, number);
     }
 
@@ -136,7 +139,7 @@ final class LikeClause {
         }
         if (has(LikeOption.CONSTRAINTS)) {
             for (var constraint : source.constraints()) {
-                if (constraint.kind() == 'c') {
+                if (constraint.kind() == ConstraintKind.CHECK) {
                     check(table, constraint);
                 }
             }
@@ -149,7 +152,8 @@ final class LikeClause {
     private Relation.Reference moved(
             RelationDraft table, Relation.Reference reference, int dependent) {
         boolean isOwn =
-                reference.catalog() == BuiltIn.CLASS_RELATION && reference.object() == source.oid();
+                reference.catalog() == BuiltInObjects.CLASS_RELATION
+                        && reference.object() == source.oid();
         return new Relation.Reference(
                 dependent,
                 reference.catalog(),
@@ -158,16 +162,16 @@ final class LikeClause {
     }
 
     private void check(RelationDraft table, Constraint check) {
-        if (Checks.names(table).contains(check.name())) {
+        if (CheckConstraintDdl.names(table).contains(check.name())) {
             throw new SqlException(
                     SqlState.DUPLICATE_OBJECT,
                     "check constraint \"" + check.name() + "\" already exists");
         }
         var text = String.valueOf(check.expression());
-        var stored = new StoredTexts(ddl).again(text, table.build(), ExpressionPlace.CHECK);
+        var stored = new StoredSqlWriter(ddl).again(text, table.build(), DdlExpressionKind.CHECK);
         int oid = ddl.newOid();
         copies.put(check.oid(), oid);
-        var copy = new ConstraintDraft(oid, check.name(), 'c');
+        var copy = new ConstraintDraft(oid, check.name(), ConstraintKind.CHECK);
         copy.columns = stored.columns();
         copy.expression = text;
         copy.isNoInherit = check.isNoInherit();
@@ -192,7 +196,8 @@ final class LikeClause {
         }
         var constraint = constraintOf(index);
         int oid = ddl.newOid();
-        var names = Naming.columns(IndexColumns.names(source, index).subList(0, parts.size()));
+        var names =
+                GeneratedNames.columns(IndexColumns.names(source, index).subList(0, parts.size()));
         var label = index.isPrimary() ? "pkey" : constraint != null ? "key" : "idx";
         var name =
                 naming.relation(
@@ -226,7 +231,8 @@ final class LikeClause {
 
     private @Nullable Constraint constraintOf(Index index) {
         for (var constraint : source.constraints()) {
-            if (constraint.kind() != 'f' && constraint.index() == index.oid()) {
+            if (constraint.kind() != ConstraintKind.FOREIGN_KEY
+                    && constraint.index() == index.oid()) {
                 return constraint;
             }
         }
@@ -237,11 +243,11 @@ final class LikeClause {
         if (!has(LikeOption.COMMENTS)) {
             return;
         }
-        columns.forEach(
-                (from, to) -> copy(BuiltIn.CLASS_RELATION, source.oid(), from, table.oid, to));
+        columns.forEach((from, to) ->
+                copy(BuiltInObjects.CLASS_RELATION, source.oid(), from, table.oid, to));
         copies.forEach((from, to) -> {
-            copy(BuiltIn.CLASS_RELATION, from, 0, to, 0);
-            copy(BuiltIn.CLASS_CONSTRAINT, from, 0, to, 0);
+            copy(BuiltInObjects.CLASS_RELATION, from, 0, to, 0);
+            copy(BuiltInObjects.CLASS_CONSTRAINT, from, 0, to, 0);
         });
     }
 

@@ -2,6 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import java.util.ArrayList;
@@ -13,13 +14,13 @@ import java.util.TreeMap;
 /// descriptor has that as text.
 final class MissingValues {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final List<Missing> values = new ArrayList<>();
 
     /// @param stored as a row would have it, without labels
     private record Missing(int table, int column, byte[] stored) {}
 
-    MissingValues(Ddl ddl, int type) {
+    MissingValues(DdlStatement ddl, int type) {
         this.ddl = ddl;
         var users = new RowTypeUsers(ddl, type);
         for (var table : ddl.view().relations()) {
@@ -36,11 +37,11 @@ final class MissingValues {
 
     /// For a column that gets such a value: writes the enums within its type again, as they are. So
     /// whoever renames a label at the same time meets this transaction, whichever commits first.
-    static void claimLabels(Ddl ddl, Column column) {
+    static void claimLabels(DdlStatement ddl, Column column) {
         var enums = new TreeMap<Integer, UserType>();
         for (var object : ddl.editor.objects()) {
             if (object instanceof UserType type
-                    && type.kind() == 'e'
+                    && type.kind() == TypeKind.ENUM
                     && new RowTypeUsers(ddl, type.oid()).isOne(column)) {
                 enums.put(type.oid(), type);
             }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogChangedException;
 import dev.mainstay.sql.catalog.CatalogEditor;
 import dev.mainstay.sql.catalog.CatalogKeys;
@@ -12,10 +12,10 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.txn.TableLock;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashSet;
 import java.util.Set;
@@ -50,12 +50,12 @@ final class ObjectLocks {
     void lock(Relation relation, int mode) {
         transaction.lockTable(relation.oid(), relation.key().bytes(), mode, Wait.BLOCK);
         lockedRelations.add(relation.oid());
-        if (mode == TableLock.ACCESS_EXCLUSIVE) {
+        if (mode == TableLockMode.ACCESS_EXCLUSIVE) {
             lockExclusively(relation);
         } else {
             editor.lock(relation, Strength.NO_KEY_UPDATE);
         }
-        if (mode == TableLock.SHARE_ROW_EXCLUSIVE
+        if (mode == TableLockMode.SHARE_ROW_EXCLUSIVE
                 && editor.current(relation) instanceof Relation present) {
             // A new foreign key leaves the referenced table as it is. Its new revision tells
             // writers
@@ -89,7 +89,7 @@ final class ObjectLocks {
         var before = editor.current(object);
         if (before instanceof Relation relation && !lockedRelations.contains(relation.oid())) {
             // Writers rely on their table lock alone to keep the descriptor as they know it.
-            lock(relation, TableLock.ACCESS_EXCLUSIVE);
+            lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
         } else if (before != null && mattersToDependents(before, object)) {
             lockExclusively(before);
         }
@@ -117,7 +117,7 @@ final class ObjectLocks {
     void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
             transaction.lockTable(
-                    relation.oid(), relation.key().bytes(), TableLock.ACCESS_SHARE, Wait.BLOCK);
+                    relation.oid(), relation.key().bytes(), TableLockMode.ACCESS_SHARE, Wait.BLOCK);
         }
         editor.lock(needed, Strength.KEY_SHARE);
     }
@@ -127,7 +127,7 @@ final class ObjectLocks {
     void lockSources(Query query) {
         for (var reference : QueryReferences.of(query, editor.view())) {
             int oid = reference.object();
-            if (reference.catalog() == BuiltIn.CLASS_RELATION
+            if (reference.catalog() == BuiltInObjects.CLASS_RELATION
                     && Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0) {
                 var _ = transaction.tables().lockForReading(oid, CatalogKeys.relation(oid).bytes());
             }
@@ -139,7 +139,7 @@ final class ObjectLocks {
 
     void beforeDrop(CatalogObject object) {
         switch (object) {
-            case Relation relation -> lock(relation, TableLock.ACCESS_EXCLUSIVE);
+            case Relation relation -> lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
             case Namespace _, Routine _, UserType _, Extension _, Role _ -> lockExclusively(object);
             default -> {}
         }

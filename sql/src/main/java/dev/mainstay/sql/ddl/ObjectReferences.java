@@ -1,24 +1,26 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.catalog.Comment;
 import dev.mainstay.sql.catalog.DefaultGrants;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.catalog.Grants;
-import dev.mainstay.sql.catalog.Membership;
+import dev.mainstay.sql.catalog.ObjectAddress;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.catalog.TableStatistics;
 import dev.mainstay.sql.catalog.UserType;
-import dev.mainstay.sql.catalog.system.Dependencies;
-import dev.mainstay.sql.catalog.system.Dependencies.Node;
 import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.kind.DependencyType;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.system.ObjectDependencies;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -31,38 +33,38 @@ import org.jspecify.annotations.Nullable;
 /// The stored objects that one catalog object needs: its schema and owner, the types, functions and
 /// tables that it names, and their schemas, since stored SQL names those too.
 final class ObjectReferences {
-    private final Snapshot catalog;
+    private final CatalogSnapshot catalog;
     private final Map<Key, CatalogObject> found = new LinkedHashMap<>();
 
-    private final Set<Node> missing = new LinkedHashSet<>();
+    private final Set<ObjectAddress> missing = new LinkedHashSet<>();
 
-    private ObjectReferences(Snapshot catalog) {
+    private ObjectReferences(CatalogSnapshot catalog) {
         this.catalog = catalog;
     }
 
     /// By their keys. Objects that `catalog` lacks are left out.
-    static Map<Key, CatalogObject> of(CatalogObject object, Snapshot catalog) {
+    static Map<Key, CatalogObject> of(CatalogObject object, CatalogSnapshot catalog) {
         return find(object, catalog).found;
     }
 
     /// What the object needs and `catalog` lacks.
-    static Set<Node> missing(CatalogObject object, Snapshot catalog) {
+    static Set<ObjectAddress> missing(CatalogObject object, CatalogSnapshot catalog) {
         return find(object, catalog).missing;
     }
 
     /// What a change of an object relies on. An object that `before` needs already counts again if
     /// another part or another text names it: a concurrent DROP or RENAME does not see that use.
     static Map<Key, CatalogObject> added(
-            CatalogObject before, CatalogObject after, Snapshot catalog) {
+            CatalogObject before, CatalogObject after, CatalogSnapshot catalog) {
         var added = of(after, catalog);
         added.keySet().removeAll(of(before, catalog).keySet());
         var again = new ObjectReferences(catalog);
-        var known = Set.copyOf(Dependencies.of(before, catalog));
+        var known = Set.copyOf(ObjectDependencies.of(before, catalog));
         // A text names the labels of an enum too, which have no edges of their own.
         boolean hasNewText = !texts(before).containsAll(texts(after));
-        for (var edge : Dependencies.of(after, catalog)) {
+        for (var edge : ObjectDependencies.of(after, catalog)) {
             if (!known.contains(edge)
-                    || (hasNewText && edge.on().catalog() == BuiltIn.CLASS_TYPE)) {
+                    || (hasNewText && edge.on().catalog() == BuiltInObjects.CLASS_TYPE)) {
                 again.add(edge);
             }
         }
@@ -95,16 +97,17 @@ final class ObjectReferences {
         return texts;
     }
 
-    private void add(Dependencies.Edge edge) {
+    private void add(ObjectDependencies.Edge edge) {
         // The other kinds of edges lead to the object itself.
-        if (edge.type() == 'n' || edge.on().catalog() == BuiltIn.CLASS_RELATION) {
+        if (edge.type() == DependencyType.NORMAL
+                || edge.on().catalog() == BuiltInObjects.CLASS_RELATION) {
             add(edge.on().catalog(), edge.on().object());
         }
     }
 
-    private static ObjectReferences find(CatalogObject object, Snapshot catalog) {
+    private static ObjectReferences find(CatalogObject object, CatalogSnapshot catalog) {
         var references = new ObjectReferences(catalog);
-        Dependencies.of(object, catalog).forEach(references::add);
+        ObjectDependencies.of(object, catalog).forEach(references::add);
         references.addOthers(object);
         references.found.remove(object.key());
         return references;
@@ -117,7 +120,7 @@ final class ObjectReferences {
                 role(relation.owner());
                 relation.columns().stream()
                         .filter(column -> !column.isDropped())
-                        .forEach(column -> add(BuiltIn.CLASS_TYPE, column.type()));
+                        .forEach(column -> add(BuiltInObjects.CLASS_TYPE, column.type()));
             }
             case UserType type -> role(type.owner());
             case Routine routine -> role(routine.owner());
@@ -130,10 +133,10 @@ final class ObjectReferences {
             }
             case DefaultGrants grants -> {
                 role(grants.role());
-                add(BuiltIn.CLASS_NAMESPACE, grants.namespace());
+                add(BuiltInObjects.CLASS_NAMESPACE, grants.namespace());
                 roles(grants.list());
             }
-            case Membership membership -> {
+            case RoleMembership membership -> {
                 role(membership.role());
                 role(membership.member());
             }
@@ -151,20 +154,22 @@ final class ObjectReferences {
     }
 
     private void role(int oid) {
-        add(BuiltIn.CLASS_ROLE, oid);
+        add(BuiltInObjects.CLASS_ROLE, oid);
     }
 
     private void add(int kind, int oid) {
         var object = container(kind, oid);
-        if (object == null && (isUsers(oid) || (kind == BuiltIn.CLASS_NAMESPACE && oid != 0))) {
-            missing.add(new Node(kind, oid, 0));
+        if (object == null
+                && (isUsers(oid) || (kind == BuiltInObjects.CLASS_NAMESPACE && oid != 0))) {
+            missing.add(new ObjectAddress(kind, oid, 0));
         }
         if (object != null && found.put(object.key(), object) == null) {
             switch (object) {
-                case Relation relation -> add(BuiltIn.CLASS_NAMESPACE, relation.namespace());
-                case UserType type -> add(BuiltIn.CLASS_NAMESPACE, type.namespace());
-                case Routine routine -> add(BuiltIn.CLASS_NAMESPACE, routine.namespace());
-                case Extension extension -> add(BuiltIn.CLASS_NAMESPACE, extension.namespace());
+                case Relation relation -> add(BuiltInObjects.CLASS_NAMESPACE, relation.namespace());
+                case UserType type -> add(BuiltInObjects.CLASS_NAMESPACE, type.namespace());
+                case Routine routine -> add(BuiltInObjects.CLASS_NAMESPACE, routine.namespace());
+                case Extension extension ->
+                        add(BuiltInObjects.CLASS_NAMESPACE, extension.namespace());
                 default -> {}
             }
         }
@@ -173,10 +178,10 @@ final class ObjectReferences {
     /// The stored object that is, or has as a part, what an oid names. Null for what is built in
     /// and cannot be dropped.
     private @Nullable CatalogObject container(int kind, int oid) {
-        if (kind == BuiltIn.CLASS_NAMESPACE) {
+        if (kind == BuiltInObjects.CLASS_NAMESPACE) {
             return catalog.namespace(oid);
         }
-        if (kind == BuiltIn.CLASS_PROCEDURE && Extensions.of(oid) != null) {
+        if (kind == BuiltInObjects.CLASS_PROCEDURE && Extensions.of(oid) != null) {
             return catalog.objects().stream()
                     .filter(o ->
                             o instanceof Extension e && Extensions.functions(e.oid()).contains(oid))
@@ -187,14 +192,14 @@ final class ObjectReferences {
             return null;
         }
         return switch (kind) {
-            case BuiltIn.CLASS_RELATION ->
+            case BuiltInObjects.CLASS_RELATION ->
                     catalog.relation(oid) == null
                             ? catalog.tableOfIndex(oid)
                             : catalog.relation(oid);
-            case BuiltIn.CLASS_TYPE -> ofType(oid);
-            case BuiltIn.CLASS_PROCEDURE -> catalog.routine(oid);
-            case BuiltIn.CLASS_ROLE -> catalog.role(oid);
-            case BuiltIn.CLASS_CONSTRAINT, BuiltIn.CLASS_TRIGGER -> tableOfRule(oid);
+            case BuiltInObjects.CLASS_TYPE -> ofType(oid);
+            case BuiltInObjects.CLASS_PROCEDURE -> catalog.routine(oid);
+            case BuiltInObjects.CLASS_ROLE -> catalog.role(oid);
+            case BuiltInObjects.CLASS_CONSTRAINT, BuiltInObjects.CLASS_TRIGGER -> tableOfRule(oid);
             default -> null;
         };
     }
@@ -204,7 +209,7 @@ final class ObjectReferences {
         if (type == null) {
             return null;
         }
-        if (type.isArray() && type.kind() != 'd') {
+        if (type.isArray() && type.kind() != TypeKind.DOMAIN) {
             return ofType(type.element());
         }
         return type.relation() == 0 ? catalog.userType(oid) : catalog.relation(type.relation());

@@ -3,7 +3,10 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.Casts;
+import dev.mainstay.sql.function.BuiltInCasts;
+import dev.mainstay.sql.kind.CastContext;
+import dev.mainstay.sql.kind.CastMethod;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -60,7 +63,7 @@ final class OperatorClasses {
 
     private static @Nullable PgType base(int oid, CatalogView catalog) {
         var type = catalog.type(oid);
-        return type != null && type.kind() == 'd' ? base(type.base(), catalog) : type;
+        return type != null && type.kind() == TypeKind.DOMAIN ? base(type.base(), catalog) : type;
     }
 
     /// Returns the class if it can order the type; 42804 otherwise.
@@ -68,10 +71,12 @@ final class OperatorClasses {
         var row = Objects.requireNonNull(ROWS.get(operatorClass));
         var type = Objects.requireNonNull(base(oid, catalog));
         int input = row.oid("opcintype");
-        var cast = Casts.of(type.oid(), input);
+        var cast = BuiltInCasts.of(type.oid(), input);
         if (type.oid() == input
                 || ordered(type) == input
-                || (cast != null && cast.method() == 'b' && cast.context() == 'i')) {
+                || (cast != null
+                        && cast.method() == CastMethod.BINARY
+                        && cast.context() == CastContext.IMPLICIT)) {
             return operatorClass;
         }
         throw new SqlException(
@@ -86,11 +91,11 @@ final class OperatorClasses {
             return Oids.ANYARRAY;
         }
         return switch (type.kind()) {
-            case 'e' -> Oids.ANYENUM;
-            case 'c' -> Oids.RECORD;
-            case 'r' -> Oids.ANYRANGE;
-            case 'm' -> Oids.ANYMULTIRANGE;
-            default ->
+            case ENUM -> Oids.ANYENUM;
+            case COMPOSITE -> Oids.RECORD;
+            case RANGE -> Oids.ANYRANGE;
+            case MULTIRANGE -> Oids.ANYMULTIRANGE;
+            case BASE, DOMAIN, PSEUDO ->
                     switch (type.oid()) {
                         case Oids.VARCHAR -> Oids.TEXT;
                         case Oids.REGCLASS,

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation.Reference;
@@ -44,19 +44,19 @@ final class QueryReferences {
 
     private void visit(Query query) {
         levels.push(query);
-        query.constraints.forEach(oid -> add(BuiltIn.CLASS_CONSTRAINT, oid, 0));
+        query.constraints.forEach(oid -> add(BuiltInObjects.CLASS_CONSTRAINT, oid, 0));
         for (var entry : query.range) {
             switch (entry) {
                 case RangeEntry.Table table -> {
                     if (isUsers(table.relation())) {
-                        add(BuiltIn.CLASS_RELATION, table.relation(), 0);
+                        add(BuiltInObjects.CLASS_RELATION, table.relation(), 0);
                     }
                 }
                 case RangeEntry.Subquery subquery -> {
                     if (subquery.view() == 0) {
                         visit(subquery.query());
                     } else if (isUsers(subquery.view())) {
-                        add(BuiltIn.CLASS_RELATION, subquery.view(), 0);
+                        add(BuiltInObjects.CLASS_RELATION, subquery.view(), 0);
                     }
                 }
                 case RangeEntry.Join join ->
@@ -86,18 +86,18 @@ final class QueryReferences {
                         case Expr.Var column -> column(column);
                         // The text has the name of the field, which a rename must find.
                         case Expr.Field field when isUsers(field.row().type()) ->
-                                add(BuiltIn.CLASS_TYPE, field.row().type(), 0);
+                                add(BuiltInObjects.CLASS_TYPE, field.row().type(), 0);
                         case Expr.SubLink subLink -> visit(subLink.query());
                         case Expr.Const constant
                                 when constant.type() == Oids.REGCLASS
                                         && constant.value() instanceof Long oid ->
-                                add(BuiltIn.CLASS_RELATION, oid.intValue(), 0);
+                                add(BuiltInObjects.CLASS_RELATION, oid.intValue(), 0);
                         case Expr.FunctionCall call when canBeDropped(call.function()) ->
-                                add(BuiltIn.CLASS_PROCEDURE, call.function(), 0);
+                                add(BuiltInObjects.CLASS_PROCEDURE, call.function(), 0);
                         default -> {}
                     }
                     if (isUsers(part.type()) && !(part instanceof Expr.Var)) {
-                        add(BuiltIn.CLASS_TYPE, part.type(), 0);
+                        add(BuiltInObjects.CLASS_TYPE, part.type(), 0);
                     }
                     return false;
                 });
@@ -110,10 +110,10 @@ final class QueryReferences {
         }
         switch (query.range.get(column.entry() - 1)) {
             case RangeEntry.Table table when isUsers(table.relation()) -> {
-                add(BuiltIn.CLASS_RELATION, table.relation(), column.attribute());
+                add(BuiltInObjects.CLASS_RELATION, table.relation(), column.attribute());
             }
             case RangeEntry.Subquery view when isUsers(view.view()) -> {
-                add(BuiltIn.CLASS_RELATION, view.view(), column.attribute());
+                add(BuiltInObjects.CLASS_RELATION, view.view(), column.attribute());
             }
             case RangeEntry.Join join ->
                     visitAt(column.levelsUp(), join.expressions().get(column.attribute() - 1));
@@ -128,7 +128,7 @@ final class QueryReferences {
         for (int i = 0; i < entry.calls().size() && at >= 0; i++) {
             var relation = catalog.relationOfType(entry.calls().get(i).type());
             if (at < entry.widths().get(i) && relation != null && isUsers(relation.oid())) {
-                add(BuiltIn.CLASS_RELATION, relation.oid(), at + 1);
+                add(BuiltInObjects.CLASS_RELATION, relation.oid(), at + 1);
             }
             at -= entry.widths().get(i);
         }

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Index;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// stored key changes with the version, only the descriptor is written, and readers do not wait.
 final class Reindex {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
-    Reindex(Ddl ddl) {
+    Reindex(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
@@ -35,7 +35,7 @@ final class Reindex {
                 || table.references().stream()
                         .anyMatch(reference ->
                                 reference.dependent() == index.oid()
-                                        && reference.catalog() == BuiltIn.CLASS_PROCEDURE);
+                                        && reference.catalog() == BuiltInObjects.CLASS_PROCEDURE);
     }
 
     void run(int oid, @Nullable String name) {
@@ -60,7 +60,7 @@ final class Reindex {
 
     private void run(Relation table, List<Index> indexes) {
         boolean isSuspect = indexes.stream().anyMatch(index -> isSuspect(table, index));
-        ddl.lock(table, isSuspect ? TableLock.ACCESS_EXCLUSIVE : TableLock.SHARE);
+        ddl.lock(table, isSuspect ? TableLockMode.ACCESS_EXCLUSIVE : TableLockMode.SHARE);
         ddl.checkUnused(table, "REINDEX");
         // Index expressions and generated columns may call functions of the table's owner.
         ddl.backend().runRestricted(table.owner(), () -> build(table, indexes));
@@ -79,10 +79,10 @@ final class Reindex {
             draft.indexes.set(table.indexes().indexOf(index), updated);
         }
         if (!wrong.isEmpty()) {
-            ddl.lock(table, TableLock.ACCESS_EXCLUSIVE);
+            ddl.lock(table, TableLockMode.ACCESS_EXCLUSIVE);
         }
         if (wrong.stream().anyMatch(Index::holdsRows)) {
-            new Rebuild(ddl).run(table, draft, Map.of());
+            new TableRebuild(ddl).run(table, draft, Map.of());
             return;
         }
         var after = draft.build();

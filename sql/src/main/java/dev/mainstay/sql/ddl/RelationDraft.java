@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Reference;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.kind.RelationKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ final class RelationDraft {
     final int oid;
     int namespace;
     String name;
-    char kind;
+    RelationKind kind;
     int owner;
     final List<Column> columns = new ArrayList<>();
     final List<Index> indexes = new ArrayList<>();
@@ -39,7 +40,7 @@ final class RelationDraft {
     private final long version;
 
     /// A new one.
-    RelationDraft(int oid, int namespace, String name, char kind, int owner) {
+    RelationDraft(int oid, int namespace, String name, RelationKind kind, int owner) {
         this.oid = oid;
         this.namespace = namespace;
         this.name = name;

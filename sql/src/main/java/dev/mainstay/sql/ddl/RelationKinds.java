@@ -1,28 +1,29 @@
 package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.kind.RelationKind;
 
 /// Whether a relation is what a statement calls it.
 final class RelationKinds {
 
     private RelationKinds() {}
 
-    static boolean is(char kind, ObjectType type) {
+    static boolean is(RelationKind kind, ObjectType type) {
         return switch (type) {
-            case TABLE -> kind == 'r';
-            case VIEW -> kind == 'v';
-            case MATVIEW -> kind == 'm';
-            case SEQUENCE -> kind == 'S';
-            case INDEX -> kind == 'i';
+            case TABLE -> kind == RelationKind.TABLE;
+            case VIEW -> kind == RelationKind.VIEW;
+            case MATVIEW -> kind == RelationKind.MATERIALIZED_VIEW;
+            case SEQUENCE -> kind == RelationKind.SEQUENCE;
+            case INDEX -> kind == RelationKind.INDEX;
             case FOREIGN_TABLE -> false;
-            case TYPE -> kind == 'c';
+            case TYPE -> kind == RelationKind.COMPOSITE_TYPE;
             default -> true;
         };
     }
 
-    static void check(Ddl.Found found, ObjectType type) {
+    static void check(DdlStatement.Found found, ObjectType type) {
         if (!is(found.kind(), type)) {
-            throw Errors.wrongKind(found.name(), article(type));
+            throw DdlErrors.wrongKind(found.name(), article(type));
         }
     }
 

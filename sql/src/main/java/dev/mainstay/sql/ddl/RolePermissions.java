@@ -1,9 +1,9 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.function.catalog.Rights;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// do much, but nothing about superusers.
 final class RolePermissions {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final Role user;
 
-    RolePermissions(Ddl ddl) {
+    RolePermissions(DdlStatement ddl) {
         this.ddl = ddl;
         this.user = get(ddl.owner());
     }
@@ -22,7 +22,7 @@ final class RolePermissions {
     private Role get(int oid) {
         var role = ddl.view().role(oid);
         if (role == null) {
-            throw Errors.noRole(Integer.toUnsignedString(oid));
+            throw DdlErrors.noRole(Integer.toUnsignedString(oid));
         }
         return role;
     }
@@ -33,7 +33,7 @@ final class RolePermissions {
 
     private void checkSuperuser(boolean isNeeded, String what) {
         if (isNeeded && !user.isSuperuser()) {
-            throw Permissions.denied("must be superuser" + what);
+            throw DdlPermissions.denied("must be superuser" + what);
         }
     }
 
@@ -48,7 +48,7 @@ final class RolePermissions {
             checkSuperuser(isOn(option, "bypassrls"), " to create bypassrls users");
         }
         if (!createsRoles()) {
-            throw Permissions.denied("permission denied to create role");
+            throw DdlPermissions.denied("permission denied to create role");
         }
     }
 
@@ -65,7 +65,7 @@ final class RolePermissions {
 
         boolean isOwnPassword = role.oid() == user.oid() && names.equals(List.of("password"));
         if (!createsRoles() && !isOwnPassword) {
-            throw Permissions.denied("permission denied");
+            throw DdlPermissions.denied("permission denied");
         }
     }
 
@@ -77,13 +77,13 @@ final class RolePermissions {
         }
         checkSuperuser(role.isSuperuser(), " to alter superusers");
         if (!createsRoles() && role.oid() != user.oid()) {
-            throw Permissions.denied("permission denied");
+            throw DdlPermissions.denied("permission denied");
         }
     }
 
     void checkDrop() {
         if (!createsRoles()) {
-            throw Permissions.denied("permission denied to drop role");
+            throw DdlPermissions.denied("permission denied to drop role");
         }
     }
 
@@ -94,14 +94,14 @@ final class RolePermissions {
     void checkRename(Role role) {
         checkSuperuser(role.isSuperuser(), " to rename superusers");
         if (!createsRoles()) {
-            throw Permissions.denied("permission denied to rename role");
+            throw DdlPermissions.denied("permission denied to rename role");
         }
     }
 
     void checkComment(int role) {
         checkSuperuser(get(role).isSuperuser(), "");
         if (!createsRoles()) {
-            throw Permissions.denied("must have CREATEROLE privilege");
+            throw DdlPermissions.denied("must have CREATEROLE privilege");
         }
     }
 
@@ -109,8 +109,8 @@ final class RolePermissions {
     void checkMembers(int oid) {
         var role = get(oid);
         checkSuperuser(role.isSuperuser(), " to alter superusers");
-        if (!createsRoles() && !new Rights(ddl.view(), user).isAdminOf(oid)) {
-            throw Permissions.denied("must have admin option on role \"" + role.name() + "\"");
+        if (!createsRoles() && !new RolePrivileges(ddl.view(), user).isAdminOf(oid)) {
+            throw DdlPermissions.denied("must have admin option on role \"" + role.name() + "\"");
         }
     }
 
@@ -122,7 +122,7 @@ final class RolePermissions {
         var permissions = ddl.permissions();
         if (!permissions.isMemberOf(to)
                 || !from.stream().allMatch(role -> permissions.isMemberOf(ddl.role(role)))) {
-            throw Permissions.denied("permission denied to reassign objects");
+            throw DdlPermissions.denied("permission denied to reassign objects");
         }
     }
 }

@@ -7,7 +7,8 @@ import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.Procedures;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds the function that a statement names, with or without its arguments.
 final class RoutineNames {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
-    RoutineNames(Ddl ddl) {
+    RoutineNames(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
@@ -43,8 +44,8 @@ final class RoutineNames {
         }
         var routine = found.getFirst();
         boolean isWrong =
-                (type == ObjectType.FUNCTION && routine.kind() != 'f')
-                        || (type == ObjectType.PROCEDURE && routine.kind() != 'p')
+                (type == ObjectType.FUNCTION && routine.kind() != RoutineKind.FUNCTION)
+                        || (type == ObjectType.PROCEDURE && routine.kind() != RoutineKind.PROCEDURE)
                         || type == ObjectType.AGGREGATE;
         if (isWrong) {
             throw new SqlException(
@@ -92,7 +93,7 @@ final class RoutineNames {
     private SqlException missing(
             ObjectType type, ObjectWithArgs object, @Nullable List<Integer> types) {
         var name = String.join(".", object.names());
-        if (!Procedures.named(object.names().getLast()).isEmpty()) {
+        if (!BuiltInProcedures.named(object.names().getLast()).isEmpty()) {
             return new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "must be owner of function " + object.names().getLast());

@@ -4,7 +4,10 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.kind.ParallelSafety;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.setting.SessionSettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -25,10 +28,10 @@ final class RoutineOptions {
                     "support",
                     "window");
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final RoutineDraft draft;
 
-    RoutineOptions(Ddl ddl, RoutineDraft draft) {
+    RoutineOptions(DdlStatement ddl, RoutineDraft draft) {
         this.ddl = ddl;
         this.draft = draft;
     }
@@ -40,7 +43,7 @@ final class RoutineOptions {
                 throw new SqlException(SqlState.SYNTAX_ERROR, "conflicting or redundant options")
                         .at(option.location() + 1);
             }
-            if (draft.kind == 'p' && OF_FUNCTIONS.contains(option.defname())) {
+            if (draft.kind == RoutineKind.PROCEDURE && OF_FUNCTIONS.contains(option.defname())) {
                 throw new SqlException(
                                 SqlState.INVALID_FUNCTION_DEFINITION,
                                 "invalid attribute in procedure definition")
@@ -49,7 +52,7 @@ final class RoutineOptions {
             set(option);
         }
         if (!draft.rows.isEmpty() && !draft.returnsSet) {
-            throw Errors.invalidParameter(
+            throw DdlErrors.invalidParameter(
                     "ROWS is not applicable when function does not return a set");
         }
     }
@@ -60,12 +63,12 @@ final class RoutineOptions {
         switch (option.defname()) {
             case "as" -> draft.source = text;
             case "language" -> draft.language = text.toLowerCase(Locale.ROOT);
-            case "volatility" -> draft.volatility = text.charAt(0);
+            case "volatility" -> draft.volatility = Volatility.of(text.charAt(0));
             case "strict" -> draft.isStrict = isTrue;
             case "security" -> draft.isSecurityDefiner = isTrue;
             case "leakproof" -> {
                 if (isTrue && !ddl.permissions().isSuperuser()) {
-                    throw Permissions.denied("only superuser can define a leakproof function");
+                    throw DdlPermissions.denied("only superuser can define a leakproof function");
                 }
                 draft.isLeakproof = isTrue;
             }
@@ -86,14 +89,14 @@ final class RoutineOptions {
 
     private static String positive(String option, String text) {
         if (text.startsWith("-") || text.matches("[0.]*")) {
-            throw Errors.invalidParameter(option + " must be positive");
+            throw DdlErrors.invalidParameter(option + " must be positive");
         }
         return text;
     }
 
-    private static char parallel(String text) {
+    private static ParallelSafety parallel(String text) {
         return switch (text) {
-            case "safe", "unsafe", "restricted" -> text.charAt(0);
+            case "safe", "unsafe", "restricted" -> ParallelSafety.of(text.charAt(0));
             default ->
                     throw new SqlException(
                             SqlState.SYNTAX_ERROR,
@@ -104,14 +107,14 @@ final class RoutineOptions {
     private void set(VariableSetStmt setting) {
         var name = String.valueOf(setting.name());
         if (!ddl.permissions().isSuperuser()) {
-            Settings.checkSettable(name, false);
+            SessionSettings.checkSettable(name, false);
         }
         switch (setting.kind()) {
             case RESET_ALL -> draft.settings.clear();
             case RESET, DEFAULT -> draft.settings.remove(name);
             case VALUE -> {
-                var value = Databases.value(setting);
-                Settings.check(name, value);
+                var value = DatabaseDdl.value(setting);
+                SessionSettings.check(name, value);
                 draft.settings.put(name, value);
             }
             case CURRENT ->

@@ -5,6 +5,8 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.Routine.Parameter;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import java.util.Set;
@@ -45,7 +47,7 @@ final class RoutineSignatures {
             } else {
                 checkOutput(routine, parameter, isAfterVariadic, isAfterDefault);
             }
-            isAfterVariadic |= parameter.mode() == 'v';
+            isAfterVariadic |= parameter.mode() == ParameterMode.VARIADIC;
             isAfterDefault |= parameter.defaultText() != null;
         }
         checkDeducible(routine.returnType(), routine.inputTypes());
@@ -60,7 +62,7 @@ final class RoutineSignatures {
                 (type != null && type.element() != 0)
                         || Set.of(Oids.ANYARRAY, Oids.ANYCOMPATIBLEARRAY, Oids.ANY)
                                 .contains(input.type());
-        if (input.mode() == 'v' && !isArray) {
+        if (input.mode() == ParameterMode.VARIADIC && !isArray) {
             throw invalid("VARIADIC parameter must be an array");
         }
     }
@@ -70,10 +72,10 @@ final class RoutineSignatures {
         if (output.defaultText() != null) {
             throw invalid("only input parameters can have default values");
         }
-        if (routine.kind() == 'p' && isAfterVariadic) {
+        if (routine.kind() == RoutineKind.PROCEDURE && isAfterVariadic) {
             throw invalid("VARIADIC parameter must be the last parameter");
         }
-        if (routine.kind() == 'p' && isAfterDefault) {
+        if (routine.kind() == RoutineKind.PROCEDURE && isAfterDefault) {
             throw invalid("procedure OUT parameters cannot appear after one with a default value");
         }
         checkDeducible(output.type(), routine.inputTypes());

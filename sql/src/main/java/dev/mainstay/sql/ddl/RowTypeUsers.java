@@ -3,15 +3,17 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
 
 /// Stored columns whose values are rows of another relation: they keep its columns from changing.
 final class RowTypeUsers {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final int rowType;
 
-    RowTypeUsers(Ddl ddl, int rowType) {
+    RowTypeUsers(DdlStatement ddl, int rowType) {
         this.ddl = ddl;
         this.rowType = rowType;
     }
@@ -39,7 +41,7 @@ final class RowTypeUsers {
     }
 
     private static SqlException refusal(RelationDraft relation, String column) {
-        boolean isType = relation.kind == 'c';
+        boolean isType = relation.kind == RelationKind.COMPOSITE_TYPE;
         return new SqlException(
                 SqlState.FEATURE_NOT_SUPPORTED,
                 "cannot alter %s \"%s\" because column \"%s\" uses %s"
@@ -59,13 +61,14 @@ final class RowTypeUsers {
     }
 
     private boolean uses(PgType type) {
-        if (type.kind() == 'd') {
+        if (type.kind() == TypeKind.DOMAIN) {
             return uses(type.base());
         }
         if (type.isArray()) {
             return uses(type.element());
         }
-        Relation parts = type.kind() == 'c' ? ddl.view().relation(type.relation()) : null;
+        Relation parts =
+                type.kind() == TypeKind.COMPOSITE ? ddl.view().relation(type.relation()) : null;
         return parts != null
                 && parts.columns().stream()
                         .anyMatch(part -> !part.isDropped() && uses(part.type()));

@@ -5,6 +5,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.TypeName;
 import dev.mainstay.sql.catalog.Relation.Sequence;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
 import java.util.HashMap;
 import java.util.List;
@@ -14,16 +15,17 @@ import org.jspecify.annotations.Nullable;
 /// The options of CREATE and ALTER SEQUENCE, and of identity columns, over what a sequence has.
 final class SequenceOptions {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final Map<String, DefElem> options = new HashMap<>();
     private final boolean isIdentity;
 
-    SequenceOptions(Ddl ddl, List<DefElem> list, boolean isIdentity) {
+    SequenceOptions(DdlStatement ddl, List<DefElem> list, boolean isIdentity) {
         this.ddl = ddl;
         this.isIdentity = isIdentity;
         for (var option : list) {
             if (options.put(option.defname(), option) != null) {
-                throw Errors.syntax("conflicting or redundant options").at(option.location() + 1);
+                throw DdlErrors.syntax("conflicting or redundant options")
+                        .at(option.location() + 1);
             }
         }
     }
@@ -44,7 +46,7 @@ final class SequenceOptions {
         int valueType = type != 0 ? type : type(known);
         long increment = number("increment", known == null ? 1 : known.increment());
         if (increment == 0) {
-            throw Errors.invalidParameter("INCREMENT must not be zero");
+            throw DdlErrors.invalidParameter("INCREMENT must not be zero");
         }
         boolean isUp = increment > 0;
         long max = bound("maxvalue", knownMax(known, valueType), isUp ? max(valueType) : -1);
@@ -52,7 +54,7 @@ final class SequenceOptions {
         checkRange("MAXVALUE", max, valueType);
         checkRange("MINVALUE", min, valueType);
         if (min >= max) {
-            throw Errors.invalidParameter(
+            throw DdlErrors.invalidParameter(
                     "MINVALUE (%d) must be less than MAXVALUE (%d)".formatted(min, max));
         }
         long start = number("start", known == null ? (isUp ? min : max) : known.start());
@@ -61,7 +63,8 @@ final class SequenceOptions {
         checkWithin("RESTART", first, min, max);
         long cache = number("cache", known == null ? 1 : known.cache());
         if (cache <= 0) {
-            throw Errors.invalidParameter("CACHE (%d) must be greater than zero".formatted(cache));
+            throw DdlErrors.invalidParameter(
+                    "CACHE (%d) must be greater than zero".formatted(cache));
         }
         return new Sequence(
                 valueType,
@@ -110,7 +113,7 @@ final class SequenceOptions {
 
     static void checkType(int type, boolean isIdentity) {
         if (type != Oids.INT2 && type != Oids.INT4 && type != Oids.INT8) {
-            throw Errors.invalidParameter(
+            throw DdlErrors.invalidParameter(
                     isIdentity
                             ? "identity column type must be smallint, integer, or bigint"
                             : "sequence type must be smallint, integer, or bigint");
@@ -143,7 +146,7 @@ final class SequenceOptions {
             return Long.parseLong(text);
         } catch (NumberFormatException _) {
             throw new SqlException(
-                            dev.mainstay.sql.error.SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
+                            SqlState.NUMERIC_VALUE_OUT_OF_RANGE,
                             "value \"" + text + "\" is out of range for type bigint")
                     .at(option.location() + 1);
         }
@@ -165,19 +168,19 @@ final class SequenceOptions {
 
     private void checkRange(String what, long value, int type) {
         if (value > max(type) || value < min(type)) {
-            throw Errors.invalidParameter(
+            throw DdlErrors.invalidParameter(
                     "%s (%d) is out of range for sequence data type %s"
-                            .formatted(what, value, new StoredTexts(ddl).typeName(type)));
+                            .formatted(what, value, new StoredSqlWriter(ddl).typeName(type)));
         }
     }
 
     private static void checkWithin(String what, long value, long min, long max) {
         if (value < min) {
-            throw Errors.invalidParameter(
+            throw DdlErrors.invalidParameter(
                     "%s value (%d) cannot be less than MINVALUE (%d)".formatted(what, value, min));
         }
         if (value > max) {
-            throw Errors.invalidParameter(
+            throw DdlErrors.invalidParameter(
                     "%s value (%d) cannot be greater than MAXVALUE (%d)"
                             .formatted(what, value, max));
         }

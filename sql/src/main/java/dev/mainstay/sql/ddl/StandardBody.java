@@ -11,7 +11,7 @@ import dev.mainstay.sql.deparse.Deparser;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.routine.Functions;
+import dev.mainstay.sql.routine.RoutineExecutor;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,12 +21,12 @@ final class StandardBody {
 
     private static final String RETURN = "RETURN ";
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final Routine routine;
     private final List<Reference> references = new ArrayList<>();
 
     /// @param routine whose parameters it may name
-    StandardBody(Ddl ddl, Routine routine) {
+    StandardBody(DdlStatement ddl, Routine routine) {
         this.ddl = ddl;
         this.routine = routine;
     }
@@ -83,7 +83,7 @@ final class StandardBody {
                         ddl.view(),
                         ddl.context.env().formats(),
                         routine.inputTypes(),
-                        Functions.parameters(routine, ddl.view()));
+                        RoutineExecutor.parameters(routine, ddl.view()));
         var query = Analyzer.forDefinitions(context).analyze(select);
         references.addAll(QueryReferences.of(query, ddl.view()));
         return query;

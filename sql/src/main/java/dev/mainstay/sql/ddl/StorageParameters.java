@@ -3,6 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,8 +42,8 @@ enum StorageParameters {
     private record Choice(String shown, String words) implements Values {}
 
     /// The options of a table, view or materialized view of this `relkind`.
-    static StorageParameters ofRelation(char kind) {
-        return kind == 'v' ? VIEW : TABLE;
+    static StorageParameters ofRelation(RelationKind kind) {
+        return kind == RelationKind.VIEW ? VIEW : TABLE;
     }
 
     /// The options of a new object.
@@ -61,7 +62,7 @@ enum StorageParameters {
             changed.remove(name);
             if (isReset) {
                 if (option.arg() != null) {
-                    throw Errors.syntax("RESET must not include values for parameters");
+                    throw DdlErrors.syntax("RESET must not include values for parameters");
                 }
                 continue;
             }

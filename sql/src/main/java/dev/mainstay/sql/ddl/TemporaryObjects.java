@@ -1,17 +1,16 @@
 package dev.mainstay.sql.ddl;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
-import dev.mainstay.sql.function.session.Backend;
 
 /// The schema in which a session keeps what goes with it. Made when it is first needed.
 final class TemporaryObjects {
 
     private static final String PREFIX = "pg_temp_";
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
 
-    TemporaryObjects(Ddl ddl) {
+    TemporaryObjects(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
@@ -23,11 +22,11 @@ final class TemporaryObjects {
         int oid = ddl.newOid();
         // The name says whose it is; if somebody with this number has left one behind, it only says
         // that it is temporary.
-        var name = PREFIX + ddl.context.env().service(Backend.class).processId();
+        var name = PREFIX + ddl.context.env().session().backend().processId();
         if (ddl.view().namespace(name) != null) {
             name = PREFIX + Integer.toUnsignedString(oid);
         }
-        ddl.put(new Namespace(oid, name, BuiltIn.SUPERUSER));
+        ddl.put(new Namespace(oid, name, BuiltInObjects.SUPERUSER));
         ddl.context.catalog().setTemporaryNamespace(oid);
         return oid;
     }

@@ -2,8 +2,10 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.ObjectStmt.CreateTrigStmt;
 import dev.mainstay.sql.ast.ObjectStmt.Transition;
+import dev.mainstay.sql.ast.TriggerTiming;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.TriggerEvent;
 import org.jspecify.annotations.Nullable;
 
 /// REFERENCING in CREATE TRIGGER.
@@ -27,14 +29,14 @@ final class TransitionTables {
             throw unsupported("ROW variable naming in the REFERENCING clause is not supported")
                     .withHint("Use OLD TABLE or NEW TABLE for naming transition tables.");
         }
-        if (statement.timing() != 'a') {
+        if (statement.timing() != TriggerTiming.AFTER) {
             throw wrong("transition table name can only be specified for an AFTER trigger");
         }
         var events = statement.events();
-        if (events.indexOf('t') >= 0) {
+        if (events.contains(TriggerEvent.TRUNCATE)) {
             throw unsupported("TRUNCATE triggers with transition tables are not supported");
         }
-        if (events.length() > 1) {
+        if (events.size() > 1) {
             throw unsupported(
                     "transition tables cannot be specified for triggers with more than one event");
         }
@@ -44,7 +46,7 @@ final class TransitionTables {
         }
         var which = transition.isNew() ? "NEW" : "OLD";
         var other = transition.isNew() ? "INSERT" : "DELETE";
-        if (events.equals(transition.isNew() ? "d" : "i")) {
+        if (events.contains(transition.isNew() ? TriggerEvent.DELETE : TriggerEvent.INSERT)) {
             throw wrong(
                     "%s TABLE can only be specified for %s %s or UPDATE trigger"
                             .formatted(which, transition.isNew() ? "an" : "a", other));

@@ -1,13 +1,14 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.DropBehavior;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.TriggerCalls;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,18 +16,18 @@ import java.util.Map;
 /// TRUNCATE: each table begins anew under another storage number.
 final class Truncate {
 
-    private final Ddl ddl;
+    private final DdlStatement ddl;
     private final Map<Integer, Relation> tables = new LinkedHashMap<>();
 
-    Truncate(Ddl ddl) {
+    Truncate(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
     void run(TruncateStmt statement) {
         for (var name : statement.relations()) {
             var found = ddl.get(name);
-            if (found.kind() != 'r') {
-                throw Errors.wrongKind(found.name(), "a table");
+            if (found.kind() != RelationKind.TABLE) {
+                throw DdlErrors.wrongKind(found.name(), "a table");
             }
             tables.put(found.relation().oid(), found.relation());
         }
@@ -37,12 +38,14 @@ final class Truncate {
         }
         for (var table : tables.values()) {
             AccessControl.checkAny(ddl.view(), ddl.owner(), table, "D");
-            ddl.lock(table, statement.isEmpty() ? TableLock.EXCLUSIVE : TableLock.ACCESS_EXCLUSIVE);
+            ddl.lock(
+                    table,
+                    statement.isEmpty() ? TableLockMode.EXCLUSIVE : TableLockMode.ACCESS_EXCLUSIVE);
             ddl.checkUnused(table, "TRUNCATE");
         }
         tables.values().forEach(table -> fire(table, true));
         for (var table : tables.values()) {
-            new Rebuild(ddl).empty(table, new RelationDraft(table));
+            new TableRebuild(ddl).empty(table, new RelationDraft(table));
             if (statement.restartSeqs()) {
                 restart(table);
             }
@@ -54,11 +57,11 @@ final class Truncate {
         for (var trigger : table.triggers()) {
             if (trigger.isEnabled(ddl.context.env().isReplicaSession())
                     && trigger.isBefore() == isBefore
-                    && trigger.events().indexOf('t') >= 0) {
+                    && trigger.events().contains(TriggerEvent.TRUNCATE)) {
                 ddl.context
                         .env()
-                        .service(TriggerCalls.class)
-                        .call(table, trigger, 't', null, null, null);
+                        .triggers()
+                        .call(table, trigger, TriggerEvent.TRUNCATE, null, null, null);
             }
         }
     }
@@ -104,8 +107,8 @@ final class Truncate {
         for (var relation : List.copyOf(ddl.view().relations())) {
             var sequence = relation.sequence();
             if (sequence != null && sequence.ownerTable() == table.oid()) {
-                ddl.permissions().checkOwner(new Ddl.Found(relation, null));
-                new Sequences(ddl).restart(relation);
+                ddl.permissions().checkOwner(new DdlStatement.Found(relation, null));
+                new SequenceDdl(ddl).restart(relation);
             }
         }
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.function.Procedure;
-import dev.mainstay.sql.function.Routines;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ final class CallText {
     private CallText() {}
 
     static void function(SqlWriter out, Expr.FunctionCall call) {
-        var procedure = Routines.get(out.catalog(), call.function());
+        var procedure = ProcedureCatalog.get(out.catalog(), call.function());
         var arguments = call.arguments();
         if (call.form() == Expr.Form.SQL_SYNTAX
                 && SpecialText.write(out, call, procedure, arguments)) {
@@ -58,7 +58,7 @@ final class CallText {
             SqlWriter out, Procedure procedure, int parameter, Expr argument) {
         int first = procedure.argumentTypes().size() - procedure.defaults().size();
         return parameter >= first
-                && Casts.withoutImplicit(argument) instanceof Expr.Const constant
+                && CastText.withoutImplicit(argument) instanceof Expr.Const constant
                 && text(out, constant).equals(procedure.defaults().get(parameter - first));
     }
 
@@ -67,10 +67,10 @@ final class CallText {
     }
 
     static void aggregate(SqlWriter out, Expr.AggregateCall call) {
-        var procedure = Routines.get(out.catalog(), call.function());
+        var procedure = ProcedureCatalog.get(out.catalog(), call.function());
         out.add(out.names.objects().procedure(procedure))
                 .add(call.isDistinct() ? "(DISTINCT " : "(");
-        if (OrderedSets.isOne(procedure.oid())) {
+        if (OrderedSetText.isOne(procedure.oid())) {
             out.expressions(call.direct(), true);
             out.add(") WITHIN GROUP (ORDER BY ");
             ClauseText.orderBy(out, call.order());
@@ -95,8 +95,8 @@ final class CallText {
         for (var key : call.order()) {
             var expression = key.expression();
             for (var argument : call.arguments()) {
-                if (Casts.of(argument) != null
-                        && text(out, Casts.withoutImplicit(argument))
+                if (CastText.of(argument) != null
+                        && text(out, CastText.withoutImplicit(argument))
                                 .equals(text(out, expression))) {
                     expression = argument;
                 }
@@ -120,7 +120,7 @@ final class CallText {
     }
 
     static void window(SqlWriter out, Expr.WindowCall call) {
-        out.add(out.names.objects().procedure(Routines.get(out.catalog(), call.function())))
+        out.add(out.names.objects().procedure(ProcedureCatalog.get(out.catalog(), call.function())))
                 .add("(");
         if (call.isStar()) {
             out.add("*");

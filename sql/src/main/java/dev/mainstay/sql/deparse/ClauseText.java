@@ -1,6 +1,6 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.function.Operators;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.GroupClause;
@@ -31,8 +31,8 @@ final class ClauseText {
 
     static void item(SqlWriter out, Expr expression) {
         switch (expression) {
-            case Expr.Const constant -> Constants.write(out, constant, Constants.Label.ALWAYS);
-            case Expr.Var variable -> Variables.write(out, variable, false);
+            case Expr.Const constant -> LiteralText.write(out, constant, LiteralText.Label.ALWAYS);
+            case Expr.Var variable -> ColumnText.write(out, variable, false);
             default -> {
                 boolean isCall =
                         expression instanceof Expr.FunctionCall
@@ -65,7 +65,7 @@ final class ClauseText {
     }
 
     private static String direction(int operator, boolean isDescending, boolean areNullsFirst) {
-        var sign = Operators.of(operator);
+        var sign = BuiltInOperators.of(operator);
         if (sign != null && !sign.name().equals("<") && !sign.name().equals(">")) {
             return " USING " + sign.name() + (areNullsFirst ? " NULLS FIRST" : " NULLS LAST");
         }

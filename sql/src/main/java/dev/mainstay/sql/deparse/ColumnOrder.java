@@ -21,11 +21,11 @@ final class ColumnOrder {
     /// @param input the column of a join's input; null for merged columns and other entries
     record Column(int entry, int slot, String name, @Nullable Column input) {}
 
-    private final CatalogNames catalog;
+    private final CurrentNames catalog;
     private final Query query;
     private final List<List<Column>> columns = new ArrayList<>();
 
-    ColumnOrder(CatalogNames catalog, Query query) {
+    ColumnOrder(CurrentNames catalog, Query query) {
         this.catalog = catalog;
         this.query = query;
         for (var entry : query.range) {
@@ -49,7 +49,7 @@ final class ColumnOrder {
 
     private List<Column> of(int number, RangeEntry entry) {
         var found = new ArrayList<Column>();
-        int relation = Level.relation(entry);
+        int relation = DeparseLevel.relation(entry);
         if (relation != 0) {
             for (var column : live(catalog.relation(relation))) {
                 found.add(new Column(number, column.number() - 1, column.name(), null));

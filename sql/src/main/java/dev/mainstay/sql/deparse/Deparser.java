@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// Writes expressions and queries. Immutable; any thread.
 public final class Deparser {
 
-    private final CatalogNames names;
+    private final CurrentNames names;
     private final Formats formats;
-    private final Layout layout;
+    private final DeparseStyle layout;
 
     /// The same for the body of a function, whose parameters show their names.
     public Deparser ofFunction(Routine routine) {
         return new Deparser(names.ofFunction(routine), formats, layout);
     }
 
-    private Deparser(CatalogNames names, Formats formats, Layout layout) {
+    private Deparser(CurrentNames names, Formats formats, DeparseStyle layout) {
         this.names = names;
         this.formats = formats;
         this.layout = layout;
@@ -37,17 +37,18 @@ public final class Deparser {
 
     /// The same for SQL that was analyzed `before` something it names was renamed.
     public static Deparser afterRenaming(CatalogView before, CatalogView after) {
-        var names = new CatalogNames(new ObjectNames(after, true), before);
-        return new Deparser(names, Formats.DEFAULT, Layout.STORED);
+        var names = new CurrentNames(new ObjectNameText(after, true), before);
+        return new Deparser(names, Formats.DEFAULT, DeparseStyle.STORED);
     }
 
     /// For users, whose search path decides which names need their schema.
     public static Deparser forUsers(CatalogView catalog, boolean isPretty) {
-        return forUsers(catalog, Formats.DEFAULT, isPretty ? Layout.PRETTY : Layout.PLAIN);
+        return forUsers(
+                catalog, Formats.DEFAULT, isPretty ? DeparseStyle.PRETTY : DeparseStyle.PLAIN);
     }
 
-    public static Deparser forUsers(CatalogView catalog, Formats formats, Layout layout) {
-        var names = new CatalogNames(new ObjectNames(catalog, false), catalog);
+    public static Deparser forUsers(CatalogView catalog, Formats formats, DeparseStyle layout) {
+        var names = new CurrentNames(new ObjectNameText(catalog, false), catalog);
         return new Deparser(names, formats, layout);
     }
 
@@ -57,7 +58,7 @@ public final class Deparser {
             var own = names.with(relation);
             var writer = new SqlWriter(own, formats, layout);
             if (relation != null) {
-                writer.enter(Level.of(own, relation));
+                writer.enter(DeparseLevel.of(own, relation));
             }
             ExpressionText.write(writer, expression, false);
             return writer.text();
@@ -68,7 +69,7 @@ public final class Deparser {
     public String triggerCondition(Expr expression, Relation table) {
         return guarded(() -> {
             var writer = new SqlWriter(names, formats, layout);
-            writer.enterTrigger(Level.ofTrigger(names, table));
+            writer.enterTrigger(DeparseLevel.ofTrigger(names, table));
             ExpressionText.write(writer, expression, false);
             return writer.text();
         });

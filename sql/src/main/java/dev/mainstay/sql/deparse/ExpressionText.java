@@ -1,6 +1,6 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.function.Operators;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -16,14 +16,14 @@ final class ExpressionText {
     private ExpressionText() {}
 
     static void write(SqlWriter out, Expr expression, boolean showsImplicit) {
-        var cast = Casts.of(expression);
+        var cast = CastText.of(expression);
         if (cast != null) {
             cast(out, expression, cast, showsImplicit);
             return;
         }
         switch (expression) {
-            case Expr.Var e -> Variables.write(out, e, false);
-            case Expr.Const e -> Constants.write(out, e, Constants.Label.IF_NEEDED);
+            case Expr.Var e -> ColumnText.write(out, e, false);
+            case Expr.Const e -> LiteralText.write(out, e, LiteralText.Label.IF_NEEDED);
             case Expr.Param e -> out.add(out.names.parameter(e.number(), out.hasTables()));
             case Expr.OperatorCall e -> OperatorText.call(out, e);
             case Expr.ScalarArrayCall e -> OperatorText.array(out, e);
@@ -67,7 +67,7 @@ final class ExpressionText {
             }
             case Expr.NextValue e -> {
                 var sequence = out.names.relation(e.sequence());
-                var name = Identifiers.literal(out.names.qualified(sequence, false));
+                var name = SqlQuoting.literal(out.names.qualified(sequence, false));
                 out.add("nextval(" + name + "::regclass)");
             }
             case Expr.Collate e -> collate(out, e);
@@ -81,14 +81,14 @@ final class ExpressionText {
         boolean isWrapped = !out.layout.isSparing();
         out.add(isWrapped ? "(" : "");
         operand(out, collate.argument(), true, collate);
-        out.add(" COLLATE " + Identifiers.quote(collate.collation()));
+        out.add(" COLLATE " + SqlQuoting.quote(collate.collation()));
         out.add(isWrapped ? ")" : "");
     }
 
     /// An item of a list in which `table.*` would be all columns.
     static void writeItem(SqlWriter out, Expr expression, boolean showsImplicit) {
         if (expression instanceof Expr.Var variable) {
-            Variables.write(out, variable, true);
+            ColumnText.write(out, variable, true);
         } else {
             write(out, expression, showsImplicit);
         }
@@ -96,7 +96,7 @@ final class ExpressionText {
 
     /// An operand, in parentheses if it needs them beside its parent and does not have its own.
     static void operand(SqlWriter out, Expr operand, boolean showsImplicit, Expr parent) {
-        boolean isWrapped = out.layout.isSparing() && !Simplicity.isSimple(operand, parent);
+        boolean isWrapped = out.layout.isSparing() && !Parenthesization.isSimple(operand, parent);
         out.add(isWrapped ? "(" : "");
         write(out, operand, showsImplicit);
         out.add(isWrapped ? ")" : "");
@@ -140,7 +140,7 @@ final class ExpressionText {
         }
     }
 
-    private static void cast(SqlWriter out, Expr expression, Casts cast, boolean showsImplicit) {
+    private static void cast(SqlWriter out, Expr expression, CastText cast, boolean showsImplicit) {
         var argument = withoutLength(cast);
         if (cast.isImplicit() && !showsImplicit) {
             if (expression instanceof Expr.CoerceToDomain) {
@@ -153,7 +153,7 @@ final class ExpressionText {
         if (argument instanceof Expr.Const constant
                 && constant.type() == cast.type()
                 && constant.typmod() == -1) {
-            Constants.write(out, constant, Constants.Label.NEVER);
+            LiteralText.write(out, constant, LiteralText.Label.NEVER);
         } else {
             out.open();
             // A row shows its type, unless a domain over that type says it.
@@ -170,8 +170,8 @@ final class ExpressionText {
     }
 
     /// What is converted; the same conversion without a length, which comes first, is not shown.
-    private static Expr withoutLength(Casts cast) {
-        var inner = Casts.of(cast.argument());
+    private static Expr withoutLength(CastText cast) {
+        var inner = CastText.of(cast.argument());
         if (inner == null || cast.typmod() < 0) {
             return cast.argument();
         }
@@ -213,7 +213,7 @@ final class ExpressionText {
         return choice.operand() != null
                         && condition instanceof Expr.OperatorCall call
                         && call.arguments().size() == 2
-                        && Casts.withoutImplicit(call.arguments().getFirst())
+                        && CastText.withoutImplicit(call.arguments().getFirst())
                                 instanceof Expr.CaseValue
                 ? call.arguments().getLast()
                 : condition;
@@ -248,10 +248,10 @@ final class ExpressionText {
         out.add(isWrapped ? "(" : "");
         write(out, e.row(), true);
         out.add(isWrapped ? ")" : "");
-        out.add(".").name(Fields.name(out, e.row(), e.attribute()));
+        out.add(".").name(FieldNames.name(out, e.row(), e.attribute()));
     }
 
     static String operatorName(int operator) {
-        return Operators.get(operator).name();
+        return BuiltInOperators.get(operator).name();
     }
 }

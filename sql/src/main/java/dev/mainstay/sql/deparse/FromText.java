@@ -1,7 +1,8 @@
 package dev.mainstay.sql.deparse;
 
-import dev.mainstay.sql.function.Routines;
+import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.FromItem;
 import dev.mainstay.sql.query.RangeEntry;
@@ -13,7 +14,7 @@ import java.util.List;
 final class FromText {
 
     private final SqlWriter out;
-    private final Level level;
+    private final DeparseLevel level;
 
     private FromText(SqlWriter out) {
         this.out = out;
@@ -45,7 +46,7 @@ final class FromText {
     private void table(int number) {
         var entry = level.entry(number);
         boolean isNamed = true;
-        int relation = Level.relation(entry);
+        int relation = DeparseLevel.relation(entry);
         if (relation != 0) {
             out.add(entry instanceof RangeEntry.Table table && table.isOnly() ? "ONLY " : "");
             var found = out.names.relation(relation);
@@ -97,7 +98,7 @@ final class FromText {
     private boolean isUndefined(Expr call) {
         return call.type() == Oids.RECORD
                 && call instanceof Expr.FunctionCall function
-                && Routines.get(out.catalog(), function.function()).allTypes().isEmpty();
+                && ProcedureCatalog.get(out.catalog(), function.function()).allTypes().isEmpty();
     }
 
     private boolean definesColumns(RangeEntry.Function entry) {
@@ -142,16 +143,18 @@ final class FromText {
 
     private boolean isUnnest(Expr call) {
         return call instanceof Expr.FunctionCall function
-                && Routines.get(out.catalog(), function.function()).source().equals("array_unnest");
+                && ProcedureCatalog.get(out.catalog(), function.function())
+                        .source()
+                        .equals("array_unnest");
     }
 
     /// Only what looks like a call can stand in FROM.
     private void call(Expr expression) {
         boolean isCall =
                 switch (expression) {
-                    case Expr.FunctionCall _ -> Casts.of(expression) == null;
+                    case Expr.FunctionCall _ -> CastText.of(expression) == null;
                     case Expr.Coalesce _, Expr.MinMax _, Expr.SqlValue _ -> true;
-                    case Expr.OperatorCall e -> e.kind() == 'i';
+                    case Expr.OperatorCall e -> e.kind() == OperatorForm.NULLIF;
                     default -> false;
                 };
         out.add(isCall ? "" : "CAST(");
@@ -172,7 +175,7 @@ final class FromText {
 
     private void join(FromItem.Join join) {
         var entry = join.entry() == 0 ? null : (RangeEntry.Join) level.entry(join.entry());
-        boolean isNamed = entry != null && !Level.isUnnamed(entry);
+        boolean isNamed = entry != null && !DeparseLevel.isUnnamed(entry);
         boolean isWrapped = !out.layout.isSparing() || isNamed;
         out.add(isWrapped ? "(" : "");
         if (isNamed) {
@@ -199,7 +202,7 @@ final class FromText {
 
     private boolean isPlainJoin(FromItem item) {
         return item instanceof FromItem.Join join
-                && (join.entry() == 0 || Level.isUnnamed(level.entry(join.entry())));
+                && (join.entry() == 0 || DeparseLevel.isUnnamed(level.entry(join.entry())));
     }
 
     private static String word(FromItem.Join join) {

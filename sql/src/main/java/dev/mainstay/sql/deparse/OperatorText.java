@@ -3,7 +3,9 @@ package dev.mainstay.sql.deparse;
 import static dev.mainstay.sql.deparse.ExpressionText.operand;
 import static dev.mainstay.sql.deparse.ExpressionText.operatorName;
 
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 
 /// Operators, AND and its like, and tests with IS.
 final class OperatorText {
@@ -12,14 +14,17 @@ final class OperatorText {
 
     static void call(SqlWriter out, Expr.OperatorCall call) {
         var arguments = call.arguments();
-        if (call.kind() == 'i') {
+        if (call.kind() == OperatorForm.NULLIF) {
             out.add("NULLIF(");
             out.expressions(arguments, true);
             out.add(")");
             return;
         }
         out.open();
-        var name = call.kind() == 'd' ? "IS DISTINCT FROM" : operatorName(call.operator());
+        var name =
+                call.kind() == OperatorForm.IS_DISTINCT_FROM
+                        ? "IS DISTINCT FROM"
+                        : operatorName(call.operator());
         if (arguments.size() == 2) {
             operand(out, arguments.getFirst(), true, call);
             out.add(" ");
@@ -59,7 +64,8 @@ final class OperatorText {
         out.open();
         operand(out, test.argument(), true, test);
         var type = out.names.typeOf(test.argument().type());
-        boolean isRowType = type != null && (type.kind() == 'c' || type.name().equals("record"));
+        boolean isRowType =
+                type != null && (type.kind() == TypeKind.COMPOSITE || type.name().equals("record"));
         if (test.isRow() || !isRowType) {
             out.add(test.isNot() ? " IS NOT NULL" : " IS NULL");
         } else {

@@ -86,18 +86,18 @@ final class QueryText {
     private void lock(Query.RowMark mark) {
         out.clause(
                 switch (mark.strength()) {
-                    case 'u' -> " FOR UPDATE";
-                    case 'n' -> " FOR NO KEY UPDATE";
-                    case 's' -> " FOR SHARE";
-                    default -> " FOR KEY SHARE";
+                    case UPDATE -> " FOR UPDATE";
+                    case NO_KEY_UPDATE -> " FOR NO KEY UPDATE";
+                    case SHARE -> " FOR SHARE";
+                    case KEY_SHARE -> " FOR KEY SHARE";
                 },
                 0);
         out.add(" OF ").name(String.valueOf(out.query().table(mark.entry())));
         out.add(
                 switch (mark.waiting()) {
-                    case 'n' -> " NOWAIT";
-                    case 's' -> " SKIP LOCKED";
-                    default -> "";
+                    case NOWAIT -> " NOWAIT";
+                    case SKIP_LOCKED -> " SKIP LOCKED";
+                    case BLOCK -> "";
                 });
     }
 
@@ -187,7 +187,7 @@ final class QueryText {
     private void target(Query.Target target, String name) {
         String given;
         if (target.expression() instanceof Expr.Var variable) {
-            given = Variables.write(out, variable, true);
+            given = ColumnText.write(out, variable, true);
         } else {
             ExpressionText.write(out, target.expression(), true);
             given = areNamesSeen ? null : "?column?";
@@ -208,9 +208,9 @@ final class QueryText {
                 left(node, isSeen);
                 out.add(
                         switch (node.kind()) {
-                            case 'u' -> "UNION ";
-                            case 'i' -> "INTERSECT ";
-                            default -> "EXCEPT ";
+                            case UNION -> "UNION ";
+                            case INTERSECT -> "INTERSECT ";
+                            case EXCEPT -> "EXCEPT ";
                         });
                 out.add(node.isAll() ? "ALL " : "");
                 right(node);
@@ -243,7 +243,8 @@ final class QueryText {
             return null;
         }
         for (int i = 0; i < arm.targets.size(); i++) {
-            if (!(Casts.withoutImplicit(arm.targets.get(i).expression()) instanceof Expr.Var column)
+            if (!(CastText.withoutImplicit(arm.targets.get(i).expression())
+                            instanceof Expr.Var column)
                     || column.attribute() != i + 1) {
                 return null;
             }

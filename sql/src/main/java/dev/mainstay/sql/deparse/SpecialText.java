@@ -2,6 +2,7 @@ package dev.mainstay.sql.deparse;
 
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
 /// Functions in the forms that SQL has for them, as `EXTRACT(year FROM d)`.
@@ -103,7 +104,7 @@ final class SpecialText {
     }
 
     private static boolean isText(Expr expression) {
-        return expression.type() == dev.mainstay.sql.type.Oids.TEXT;
+        return expression.type() == Oids.TEXT;
     }
 
     private void trim(String side) {

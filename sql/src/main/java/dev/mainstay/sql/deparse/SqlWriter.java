@@ -19,19 +19,19 @@ final class SqlWriter {
     /// Deeper indentation grows at half the pace, and begins anew at the double.
     private static final int DEEPEST = 40;
 
-    final CatalogNames names;
+    final CurrentNames names;
     final Formats formats;
-    final Layout layout;
+    final DeparseStyle layout;
 
     private StringBuilder out = new StringBuilder();
     private int indent;
-    private @Nullable Level level;
+    private @Nullable DeparseLevel level;
     private List<String> reserved = List.of();
 
     /// Whether columns are shown with their table's name.
     private boolean isPrefixing;
 
-    SqlWriter(CatalogNames names, Formats formats, Layout layout) {
+    SqlWriter(CurrentNames names, Formats formats, DeparseStyle layout) {
         this.names = names;
         this.formats = formats;
         this.layout = layout;
@@ -47,7 +47,7 @@ final class SqlWriter {
     }
 
     SqlWriter name(String name) {
-        return add(Identifiers.quote(name));
+        return add(SqlQuoting.quote(name));
     }
 
     CatalogView catalog() {
@@ -149,26 +149,26 @@ final class SqlWriter {
         reserved = taken;
     }
 
-    void enter(Level inner) {
+    void enter(DeparseLevel inner) {
         level = inner;
     }
 
     /// Columns are shown with `old` and `new`.
-    void enterTrigger(Level inner) {
+    void enterTrigger(DeparseLevel inner) {
         level = inner;
         isPrefixing = true;
     }
 
-    @Nullable Level level() {
+    @Nullable DeparseLevel level() {
         return level;
     }
 
     /// The query that is being written.
-    Level query() {
+    DeparseLevel query() {
         return up(0);
     }
 
-    Level up(int levels) {
+    DeparseLevel up(int levels) {
         var at = level;
         for (int i = 0; i < levels && at != null; i++) {
             at = at.parent;
@@ -194,13 +194,13 @@ final class SqlWriter {
     }
 
     /// Writes a query inside of the present one; then all is as before.
-    void nested(Query query, Consumer<Level> work) {
+    void nested(Query query, Consumer<DeparseLevel> work) {
         var outerLevel = level;
         int outerIndent = indent;
         boolean outerPrefixing = isPrefixing;
         // PostgreSQL counts the two hidden tables of a view, and so has prefixes everywhere.
         isPrefixing = true;
-        var inner = new Level(names, query, outerLevel, reserved);
+        var inner = new DeparseLevel(names, query, outerLevel, reserved);
         level = inner;
         work.accept(inner);
         level = outerLevel;

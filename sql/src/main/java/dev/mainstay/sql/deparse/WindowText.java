@@ -1,5 +1,6 @@
 package dev.mainstay.sql.deparse;
 
+import dev.mainstay.sql.kind.FrameBound;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.Window;
@@ -77,9 +78,9 @@ final class WindowText {
     private static void frame(SqlWriter out, Window window) {
         out.add(
                 switch (window.mode()) {
-                    case 'r' -> "ROWS ";
-                    case 'g' -> "GROUPS ";
-                    default -> "RANGE ";
+                    case ROWS -> "ROWS ";
+                    case GROUPS -> "GROUPS ";
+                    case RANGE -> "RANGE ";
                 });
         out.add(window.isBetween() ? "BETWEEN " : "");
         bound(out, window.start(), window.startOffset());
@@ -89,24 +90,24 @@ final class WindowText {
         }
         out.add(
                 switch (window.exclusion()) {
-                    case 'c' -> " EXCLUDE CURRENT ROW";
-                    case 'g' -> " EXCLUDE GROUP";
-                    case 't' -> " EXCLUDE TIES";
-                    default -> "";
+                    case CURRENT_ROW -> " EXCLUDE CURRENT ROW";
+                    case GROUP -> " EXCLUDE GROUP";
+                    case TIES -> " EXCLUDE TIES";
+                    case NO_OTHERS -> "";
                 });
     }
 
-    private static void bound(SqlWriter out, char bound, @Nullable Expr offset) {
+    private static void bound(SqlWriter out, FrameBound bound, @Nullable Expr offset) {
         if (offset != null) {
             ExpressionText.write(out, offset, false);
         }
         out.add(
                 switch (bound) {
-                    case 'u' -> "UNBOUNDED PRECEDING";
-                    case 'p' -> " PRECEDING";
-                    case 'f' -> " FOLLOWING";
-                    case 'v' -> "UNBOUNDED FOLLOWING";
-                    default -> "CURRENT ROW";
+                    case UNBOUNDED_PRECEDING -> "UNBOUNDED PRECEDING";
+                    case OFFSET_PRECEDING -> " PRECEDING";
+                    case OFFSET_FOLLOWING -> " FOLLOWING";
+                    case UNBOUNDED_FOLLOWING -> "UNBOUNDED FOLLOWING";
+                    case CURRENT_ROW -> "CURRENT ROW";
                 });
     }
 }

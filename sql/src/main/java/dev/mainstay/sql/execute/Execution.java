@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
@@ -36,10 +36,10 @@ public final class Execution implements AutoCloseable {
     private final @Nullable Transaction transaction;
     private final TableAccess tables;
     private final @Nullable Object[] arguments;
-    private final Memory memory;
+    private final StatementMemory memory;
     private final Map<Object, Object> shared = new HashMap<>();
     private final Deque<Runnable> closing = new ArrayDeque<>();
-    private @Nullable IdentityHashMap<Plan, Actual> actuals;
+    private @Nullable IdentityHashMap<Plan, StepStatistics> actuals;
 
     private @Nullable Deque<Runnable> due;
 
@@ -60,7 +60,7 @@ public final class Execution implements AutoCloseable {
             @Nullable Transaction transaction,
             TableAccess tables,
             @Nullable Object[] arguments,
-            Memory memory) {
+            StatementMemory memory) {
         this.env = env;
         this.formats = env.formats();
         this.transaction = transaction;
@@ -112,7 +112,7 @@ public final class Execution implements AutoCloseable {
         return tables;
     }
 
-    public Memory memory() {
+    public StatementMemory memory() {
         return memory;
     }
 
@@ -207,8 +207,8 @@ public final class Execution implements AutoCloseable {
     }
 
     /// What was measured of a step, or null if nobody measures.
-    public @Nullable Actual actual(Plan plan) {
-        return actuals == null ? null : actuals.computeIfAbsent(plan, _ -> new Actual());
+    public @Nullable StepStatistics actual(Plan plan) {
+        return actuals == null ? null : actuals.computeIfAbsent(plan, _ -> new StepStatistics());
     }
 
     /// From now on what is due [#whenWritten] waits for [#settle]: several steps write.

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.execute;
 
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 
 /// Reads and writes stored tables. Inputs are opened by [Execution#open]; filters and values are
 /// compiled by `Expressions`.

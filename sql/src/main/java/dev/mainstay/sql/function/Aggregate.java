@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Aggregate {
 
-    State begin(Call call);
+    State begin(CallSite call);
 
     /// What has been added up so far. One thread.
     interface State {

@@ -23,9 +23,9 @@ public final class Builtins {
     private static Builtins all() {
         var builtins = new Builtins();
         CodecFunctions.register(builtins);
-        Comparisons.register(builtins);
+        ComparisonFunctions.register(builtins);
         GeneralFunctions.register(builtins);
-        Hashes.register(builtins);
+        HashFunctions.register(builtins);
         NameFunctions.register(builtins);
         var libraries = ServiceLoader.load(Library.class, Builtins.class.getClassLoader());
         libraries.forEach(library -> library.register(builtins));

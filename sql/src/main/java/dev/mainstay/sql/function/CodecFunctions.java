@@ -28,10 +28,13 @@ final class CodecFunctions {
                 builtins.many(
                         input,
                         (call, a) -> {
-                            int typmod = a.length > 2 ? Arguments.int4(a[2]) : -1;
+                            int typmod = a.length > 2 ? StrictArguments.int4(a[2]) : -1;
                             return call.resultType()
                                     .codec()
-                                    .parse(Arguments.text(a[0]), typmod, call.env().formats());
+                                    .parse(
+                                            StrictArguments.text(a[0]),
+                                            typmod,
+                                            call.env().formats());
                         });
             }
             var output = row.text("typoutput");

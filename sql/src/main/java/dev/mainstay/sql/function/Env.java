@@ -2,6 +2,8 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.type.Formats;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +40,13 @@ public interface Env {
     /// As SET does, null being the default; answers the new value.
     String set(String name, @Nullable String value, boolean isLocal);
 
-    /// What only the session or the node knows, by its interface: [Sequences] and the like. Throws
-    /// 0A000 where this environment has none.
-    <T> T service(Class<T> type);
+    SessionServices session();
+
+    EngineServices engine();
+
+    RoutineCalls routines();
+
+    TriggerCalls triggers();
 
     /// Tells the client something beside the answer, as `NOTICE: table "t" does not exist,
     /// skipping`.

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.function;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Extension;
 import dev.mainstay.sql.error.CheckedList;
@@ -27,19 +27,24 @@ public final class Extensions {
                     new Available(
                             Extension.FIRST_OID + 1, "pgcrypto", "1.3", "cryptographic functions"),
                     new Available(
-                            BuiltIn.STATEMENT_STATISTICS,
+                            BuiltInObjects.STATEMENT_STATISTICS,
                             "pg_stat_statements",
                             "1.10",
                             "track execution statistics of all SQL statements executed"));
 
     /// What Mainstay adds to PostgreSQL's catalog, told as an extension so that dumps leave it out.
     public static final Extension OWN =
-            new Extension(13_310, "mainstay", BuiltIn.HA, BuiltIn.SUPERUSER, "1.0");
+            new Extension(13_310, "mainstay", BuiltInObjects.HA, BuiltInObjects.SUPERUSER, "1.0");
 
     /// The extensions that are there from the start, and cannot be dropped.
     public static final List<Extension> PREINSTALLED =
             List.of(
-                    new Extension(13_559, "plpgsql", BuiltIn.PG_CATALOG, BuiltIn.SUPERUSER, "1.0"),
+                    new Extension(
+                            13_559,
+                            "plpgsql",
+                            BuiltInObjects.PG_CATALOG,
+                            BuiltInObjects.SUPERUSER,
+                            "1.0"),
                     OWN);
 
     private static final Map<Integer, Available> BY_FUNCTION = new HashMap<>();

@@ -11,29 +11,29 @@ public sealed interface Fn {
 
     @FunctionalInterface
     non-sealed interface Zero extends Fn {
-        @Nullable Object call(Call call);
+        @Nullable Object call(CallSite call);
     }
 
     @FunctionalInterface
     non-sealed interface One extends Fn {
-        @Nullable Object call(Call call, @Nullable Object a);
+        @Nullable Object call(CallSite call, @Nullable Object a);
     }
 
     @FunctionalInterface
     non-sealed interface Two extends Fn {
-        @Nullable Object call(Call call, @Nullable Object a, @Nullable Object b);
+        @Nullable Object call(CallSite call, @Nullable Object a, @Nullable Object b);
     }
 
     /// Any number of arguments.
     @FunctionalInterface
     non-sealed interface Many extends Fn {
-        @Nullable Object call(Call call, @Nullable Object[] arguments);
+        @Nullable Object call(CallSite call, @Nullable Object[] arguments);
     }
 
     /// A set-returning function: one value a row; a [dev.mainstay.sql.type.PgRecord] where the
     /// result is composite or has several OUT parameters.
     @FunctionalInterface
     non-sealed interface Rows extends Fn {
-        Iterator<@Nullable Object> call(Call call, @Nullable Object[] arguments);
+        Iterator<@Nullable Object> call(CallSite call, @Nullable Object[] arguments);
     }
 }

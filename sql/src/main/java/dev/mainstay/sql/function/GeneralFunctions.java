@@ -1,6 +1,6 @@
 package dev.mainstay.sql.function;
 
-import static dev.mainstay.sql.function.Arguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.float8;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -22,7 +22,7 @@ final class GeneralFunctions {
                 .zero("gen_random_uuid", _ -> UUID.randomUUID());
     }
 
-    private static String seed(Call call, @Nullable Object value) {
+    private static String seed(CallSite call, @Nullable Object value) {
         double seed = float8(value);
         if (!(seed >= -1 && seed <= 1)) {
             throw new SqlException(
@@ -34,7 +34,8 @@ final class GeneralFunctions {
         return "";
     }
 
-    private static @Nullable Object count(Call call, @Nullable Object[] values, boolean isNull) {
+    private static @Nullable Object count(
+            CallSite call, @Nullable Object[] values, boolean isNull) {
         @Nullable Object[] counted = values;
         if (call.isVariadic()) {
             var array = (PgArray) values[0];

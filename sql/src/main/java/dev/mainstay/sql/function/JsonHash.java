@@ -28,8 +28,9 @@ final class JsonHash {
         switch (value) {
             case Json.Null _ -> mix(1);
             case Json.Bool bool -> mix(bool.value() ? 2 : 4);
-            case Json.Text text -> mix(Hashes.hash(Types.get(Oids.TEXT), text.value()));
-            case Json.Numeral number -> mix(Hashes.hash(Types.get(Oids.NUMERIC), number.value()));
+            case Json.Text text -> mix(HashFunctions.hash(Types.get(Oids.TEXT), text.value()));
+            case Json.Numeral number ->
+                    mix(HashFunctions.hash(Types.get(Oids.NUMERIC), number.value()));
             case Json.Array array -> {
                 hash ^= ARRAY;
                 for (var element : array.elements()) {
@@ -39,7 +40,7 @@ final class JsonHash {
             case Json.Members members -> {
                 hash ^= OBJECT;
                 for (int i = 0; i < members.size(); i++) {
-                    mix(Hashes.hash(Types.get(Oids.TEXT), members.keys()[i]));
+                    mix(HashFunctions.hash(Types.get(Oids.TEXT), members.keys()[i]));
                     add(members.values()[i]);
                 }
             }

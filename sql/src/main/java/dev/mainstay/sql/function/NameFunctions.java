@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function;
 
-import static dev.mainstay.sql.function.Arguments.array;
-import static dev.mainstay.sql.function.Arguments.bool;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.array;
+import static dev.mainstay.sql.function.StrictArguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -37,7 +37,7 @@ final class NameFunctions {
         find(builtins, "to_regcollation", Oids.REGCOLLATION);
     }
 
-    private static String type(Call call, long oid, @Nullable Object typmod) {
+    private static String type(CallSite call, long oid, @Nullable Object typmod) {
         if (oid == 0) {
             return "-";
         }
@@ -52,7 +52,7 @@ final class NameFunctions {
                 : call.env().formats().names().name(Oids.REGTYPE, oid);
     }
 
-    private static String types(Call call, PgArray oids) {
+    private static String types(CallSite call, PgArray oids) {
         var names = new StringJoiner(", ");
         for (var oid : oids.elements()) {
             names.add(type(call, int8(oid), null));
@@ -60,7 +60,7 @@ final class NameFunctions {
         return names.toString();
     }
 
-    private static Object read(Call call, int type, String name) {
+    private static Object read(CallSite call, int type, String name) {
         return Types.get(type).codec().parse(name, -1, call.env().formats());
     }
 
@@ -69,7 +69,7 @@ final class NameFunctions {
     }
 
     /// Null for what does not exist, or is not the only one of its name.
-    private static @Nullable Object find(Call call, int type, String name) {
+    private static @Nullable Object find(CallSite call, int type, String name) {
         // Other than in a cast a number is no oid here.
         boolean isNumber = !name.isEmpty() && name.chars().allMatch(c -> c >= '0' && c <= '9');
         try {

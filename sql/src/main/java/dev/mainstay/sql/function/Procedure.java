@@ -1,5 +1,7 @@
 package dev.mainstay.sql.function;
 
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +19,10 @@ public record Procedure(
         int oid,
         int namespace,
         String name,
-        char kind,
+        RoutineKind kind,
         boolean isStrict,
         boolean returnsSet,
-        char volatility,
+        Volatility volatility,
         int variadic,
         List<Integer> argumentTypes,
         List<Integer> allTypes,

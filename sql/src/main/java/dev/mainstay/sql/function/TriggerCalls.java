@@ -2,11 +2,12 @@ package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the functions of triggers; see [Env#service].
+/// Runs the functions of triggers.
 public interface TriggerCalls {
 
     /// Answers what the function returns: for a trigger BEFORE a row the row to write, or null if
@@ -19,7 +20,7 @@ public interface TriggerCalls {
     @Nullable PgRecord call(
             Relation table,
             Trigger trigger,
-            char event,
+            TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
             @Nullable Changes changes);

@@ -1,20 +1,20 @@
 package dev.mainstay.sql.library;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.catalog.CatalogFunctions;
+import dev.mainstay.sql.function.cluster.ChangeFunctions;
+import dev.mainstay.sql.function.cluster.ControlFunctions;
+import dev.mainstay.sql.function.cluster.MemberFunctions;
+import dev.mainstay.sql.function.cluster.RecoveryFunctions;
+import dev.mainstay.sql.function.cluster.SlotFunctions;
 import dev.mainstay.sql.function.extension.DigestFunctions;
 import dev.mainstay.sql.function.extension.UuidFunctions;
 import dev.mainstay.sql.function.format.FormatFunctions;
 import dev.mainstay.sql.function.json.JsonFunctions;
-import dev.mainstay.sql.function.session.ChangeFunctions;
-import dev.mainstay.sql.function.session.ControlFunctions;
 import dev.mainstay.sql.function.session.LockFunctions;
-import dev.mainstay.sql.function.session.MemberFunctions;
-import dev.mainstay.sql.function.session.RecoveryFunctions;
 import dev.mainstay.sql.function.session.SequenceFunctions;
 import dev.mainstay.sql.function.session.SessionFunctions;
-import dev.mainstay.sql.function.session.SlotFunctions;
 import dev.mainstay.sql.function.time.TimeFunctions;
+import dev.mainstay.sql.system.function.CatalogFunctions;
 
 /// All functions that packages of their own have.
 public final class FunctionLibrary implements Builtins.Library {

@@ -1,32 +1,32 @@
 package dev.mainstay.sql.library;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.aggregate.Aggregates;
+import dev.mainstay.sql.function.aggregate.AggregateFunctions;
+import dev.mainstay.sql.function.array.ArrayConcatenation;
 import dev.mainstay.sql.function.array.ArrayFunctions;
-import dev.mainstay.sql.function.array.Concatenation;
 import dev.mainstay.sql.function.array.ElementFunctions;
 import dev.mainstay.sql.function.array.EnumFunctions;
-import dev.mainstay.sql.function.array.Series;
+import dev.mainstay.sql.function.array.SeriesFunctions;
 import dev.mainstay.sql.function.network.NetworkFunctions;
-import dev.mainstay.sql.function.number.Buckets;
+import dev.mainstay.sql.function.number.ByteSizeFunctions;
 import dev.mainstay.sql.function.number.FloatFunctions;
 import dev.mainstay.sql.function.number.IntegerFunctions;
-import dev.mainstay.sql.function.number.LogPositions;
+import dev.mainstay.sql.function.number.LsnFunctions;
 import dev.mainstay.sql.function.number.MoneyFunctions;
 import dev.mainstay.sql.function.number.NumberCasts;
 import dev.mainstay.sql.function.number.NumericFunctions;
-import dev.mainstay.sql.function.number.Sizes;
-import dev.mainstay.sql.function.number.Snapshots;
+import dev.mainstay.sql.function.number.SnapshotFunctions;
 import dev.mainstay.sql.function.number.Trigonometry;
+import dev.mainstay.sql.function.number.WidthBucket;
 import dev.mainstay.sql.function.range.RangeFunctions;
 import dev.mainstay.sql.function.regex.RegexFunctions;
 import dev.mainstay.sql.function.text.BitFunctions;
 import dev.mainstay.sql.function.text.ByteFunctions;
 import dev.mainstay.sql.function.text.CaseFunctions;
 import dev.mainstay.sql.function.text.Charsets;
-import dev.mainstay.sql.function.text.Encodings;
+import dev.mainstay.sql.function.text.ConcatFunctions;
+import dev.mainstay.sql.function.text.EncodeFunctions;
 import dev.mainstay.sql.function.text.FormatFunction;
-import dev.mainstay.sql.function.text.JoinFunctions;
 import dev.mainstay.sql.function.text.LikeFunctions;
 import dev.mainstay.sql.function.text.PaddingFunctions;
 import dev.mainstay.sql.function.text.QuoteFunctions;
@@ -46,28 +46,28 @@ final class ScalarFunctions {
         RangeFunctions.register(builtins);
         RegexFunctions.register(builtins);
         registerArrays(builtins);
-        Aggregates.register(builtins);
+        AggregateFunctions.register(builtins);
     }
 
     private static void registerNumbers(Builtins builtins) {
-        Buckets.register(builtins);
+        WidthBucket.register(builtins);
         FloatFunctions.register(builtins);
         IntegerFunctions.register(builtins);
-        LogPositions.register(builtins);
+        LsnFunctions.register(builtins);
         MoneyFunctions.register(builtins);
         NumberCasts.register(builtins);
         NumericFunctions.register(builtins);
-        Sizes.register(builtins);
-        Snapshots.register(builtins);
+        ByteSizeFunctions.register(builtins);
+        SnapshotFunctions.register(builtins);
         Trigonometry.register(builtins);
     }
 
     private static void registerArrays(Builtins builtins) {
         ArrayFunctions.register(builtins);
-        Concatenation.register(builtins);
+        ArrayConcatenation.register(builtins);
         ElementFunctions.register(builtins);
         EnumFunctions.register(builtins);
-        Series.register(builtins);
+        SeriesFunctions.register(builtins);
     }
 
     private static void registerTexts(Builtins builtins) {
@@ -75,9 +75,9 @@ final class ScalarFunctions {
         ByteFunctions.register(builtins);
         CaseFunctions.register(builtins);
         Charsets.register(builtins);
-        Encodings.register(builtins);
+        EncodeFunctions.register(builtins);
         FormatFunction.register(builtins);
-        JoinFunctions.register(builtins);
+        ConcatFunctions.register(builtins);
         LikeFunctions.register(builtins);
         PaddingFunctions.register(builtins);
         QuoteFunctions.register(builtins);

@@ -65,7 +65,7 @@ final class Keywords {
 
     private Keywords() {}
 
-    private static int index(Kind token) {
+    private static int index(TokenKind token) {
         return token.ordinal();
     }
 
@@ -111,19 +111,19 @@ final class Keywords {
         for (var token : Token.values()) {
             levels[index(token)] =
                     switch (token) {
-                        case OR -> Expressions.OR_LEVEL;
-                        case AND -> Expressions.AND_LEVEL;
-                        case IS, ISNULL, NOTNULL -> Expressions.IS_LEVEL;
+                        case OR -> ExpressionParser.OR_LEVEL;
+                        case AND -> ExpressionParser.AND_LEVEL;
+                        case IS, ISNULL, NOTNULL -> ExpressionParser.IS_LEVEL;
                         case LESS, GREATER, EQUALS, LESS_EQUALS, GREATER_EQUALS, NOT_EQUALS ->
-                                Expressions.COMPARISON_LEVEL;
-                        case BETWEEN, IN, LIKE, ILIKE, SIMILAR -> Expressions.LIKE_LEVEL;
-                        case OP, OPERATOR -> Expressions.OPERATOR_LEVEL;
-                        case PLUS, MINUS -> Expressions.ADDITION_LEVEL;
-                        case STAR, SLASH, PERCENT -> Expressions.PRODUCT_LEVEL;
-                        case CARET -> Expressions.POWER_LEVEL;
-                        case AT -> Expressions.ZONE_LEVEL;
-                        case COLLATE -> Expressions.COLLATE_LEVEL;
-                        case TYPECAST -> Expressions.CAST_LEVEL;
+                                ExpressionParser.COMPARISON_LEVEL;
+                        case BETWEEN, IN, LIKE, ILIKE, SIMILAR -> ExpressionParser.LIKE_LEVEL;
+                        case OP, OPERATOR -> ExpressionParser.OPERATOR_LEVEL;
+                        case PLUS, MINUS -> ExpressionParser.ADDITION_LEVEL;
+                        case STAR, SLASH, PERCENT -> ExpressionParser.PRODUCT_LEVEL;
+                        case CARET -> ExpressionParser.POWER_LEVEL;
+                        case AT -> ExpressionParser.ZONE_LEVEL;
+                        case COLLATE -> ExpressionParser.COLLATE_LEVEL;
+                        case TYPECAST -> ExpressionParser.CAST_LEVEL;
                         default -> 0;
                     };
         }

@@ -28,7 +28,7 @@ final class Lexer {
     private final String text;
     private final int length;
     private final Tokens tokens;
-    private final Strings strings;
+    private final QuoteScanner strings;
     private int at;
 
     /// Up to here each character is known to be an operator of its own.
@@ -38,7 +38,7 @@ final class Lexer {
         this.text = text;
         this.length = text.length();
         this.tokens = new Tokens(text);
-        this.strings = new Strings(text);
+        this.strings = new QuoteScanner(text);
     }
 
     static Tokens split(String text) {

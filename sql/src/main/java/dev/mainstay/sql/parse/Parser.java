@@ -37,17 +37,17 @@ public final class Parser {
 
     /// One expression, as defaults, checks and indexes have it.
     public static Expression parseExpression(String text) {
-        return guarded(text, t -> complete(t, Expressions.any(t)));
+        return guarded(text, t -> complete(t, ExpressionParser.any(t)));
     }
 
     /// The body of DO in PL/pgSQL.
     public static BlockStep.Block parseBlock(String text) {
-        return guarded(text, t -> complete(t, Blocks.read(t, text)));
+        return guarded(text, t -> complete(t, BlockParser.read(t, text)));
     }
 
     /// One type, as `integer[]` or `numeric(10,2)`.
     public static TypeName parseTypeName(String text) {
-        return guarded(text, t -> complete(t, TypeNames.read(t)));
+        return guarded(text, t -> complete(t, TypeNameParser.read(t)));
     }
 
     /// A thread with a small stack may end before the limit of [Tokens] is reached: the parser
@@ -75,7 +75,7 @@ public final class Parser {
                 return list;
             }
             var from = t.location();
-            var statement = Statements.read(t);
+            var statement = StatementParser.read(t);
             list.add(new RawStmt(statement, from, t.lastEnd()));
             if (!t.is(EOF)) {
                 t.expect(SEMICOLON);

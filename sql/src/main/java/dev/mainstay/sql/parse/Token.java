@@ -2,7 +2,7 @@ package dev.mainstay.sql.parse;
 
 /// The kinds of tokens: literals, signs, and the keywords that the grammar asks for. PostgreSQL's
 /// other keywords are free to name anything, and so come as `IDENT`.
-enum Token implements Kind {
+enum Token implements TokenKind {
     EOF,
     IDENT,
     /// An integer of four bytes.

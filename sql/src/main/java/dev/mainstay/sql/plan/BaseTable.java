@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// One entry of FROM that is read as such: what is asked of it, and the ways to read it.
 final class BaseTable {
 
-    final Level level;
+    final QueryLevel level;
     final int entry;
     final long bit;
 
@@ -23,7 +24,7 @@ final class BaseTable {
     final @Nullable Relation relation;
 
     /// The plan of a subquery, function and the like, which has no choice; else null.
-    final @Nullable Step ready;
+    final @Nullable PlanDraft ready;
 
     /// Parameters of `ready` that other tables' rows fill.
     final List<Plan.Assign> handed;
@@ -36,12 +37,12 @@ final class BaseTable {
     double rows = 1;
 
     BaseTable(
-            Level level,
+            QueryLevel level,
             int entry,
             List<Expr> columns,
             List<Clause> filters,
             @Nullable Relation relation,
-            @Nullable Step ready,
+            @Nullable PlanDraft ready,
             List<Plan.Assign> handed) {
         this.level = level;
         this.entry = entry;

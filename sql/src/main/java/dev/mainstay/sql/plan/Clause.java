@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import org.jspecify.annotations.Nullable;
 
 /// A condition, and where it can be asked. (PostgreSQL's `RestrictInfo`.)
@@ -28,15 +29,15 @@ final class Clause {
     final long right;
 
     /// The class of equal expressions that it was derived from.
-    final @Nullable EqualityClass source;
+    final @Nullable EquivalenceClass source;
 
     Clause(
-            Level level,
+            QueryLevel level,
             Expr expression,
             long tables,
             long kept,
             long nullable,
-            @Nullable EqualityClass source) {
+            @Nullable EquivalenceClass source) {
         this.expression = expression;
         this.tables = tables;
         this.seen = level.bits(expression);
@@ -45,7 +46,7 @@ final class Clause {
         this.source = source;
         boolean isComparison =
                 expression instanceof Expr.OperatorCall call
-                        && call.kind() == 'n'
+                        && call.kind() == OperatorForm.PLAIN
                         && call.arguments().size() == 2;
         left = isComparison ? level.bits(operand(0)) : 0;
         right = isComparison ? level.bits(operand(1)) : 0;
@@ -61,20 +62,22 @@ final class Clause {
 
     /// Whether it can be asked while `table` is read, with rows of the others at hand.
     boolean canMoveTo(long table) {
-        return Bits.meet(seen, table) && !Bits.meet(kept, table) && !Bits.meet(nullable, table);
+        return TableSets.meet(seen, table)
+                && !TableSets.meet(kept, table)
+                && !TableSets.meet(nullable, table);
     }
 
     /// Whether one of its operands is a value of these tables.
     boolean ties(long tables) {
-        return (left != 0 && Bits.contains(tables, left))
-                || (right != 0 && Bits.contains(tables, right));
+        return (left != 0 && TableSets.contains(tables, left))
+                || (right != 0 && TableSets.contains(tables, right));
     }
 
     /// Whether it compares something of one side with something of the other.
     boolean joins(long a, long b) {
         return left != 0
                 && right != 0
-                && ((Bits.contains(a, left) && Bits.contains(b, right))
-                        || (Bits.contains(b, left) && Bits.contains(a, right)));
+                && ((TableSets.contains(a, left) && TableSets.contains(b, right))
+                        || (TableSets.contains(b, left) && TableSets.contains(a, right)));
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -99,8 +100,8 @@ final class ColumnSample {
 
     private boolean isOrdered() {
         return OperatorFamilies.family(0, type.oid()) != 0
-                || type.kind() == 'e'
-                || type.kind() == 'd';
+                || type.kind() == TypeKind.ENUM
+                || type.kind() == TypeKind.DOMAIN;
     }
 
     private String text(int place) {

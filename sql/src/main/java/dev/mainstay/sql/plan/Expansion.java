@@ -21,7 +21,7 @@ final class Expansion {
     private final IdentityHashMap<Query, long[]> sizes = new IdentityHashMap<>();
 
     /// Whether the query must keep a plan of its own.
-    boolean isTooLarge(Query query, Scope around) {
+    boolean isTooLarge(Query query, NameScope around) {
         return sizes(query, levels -> around.up(levels).query).length < query.targets.size();
     }
 

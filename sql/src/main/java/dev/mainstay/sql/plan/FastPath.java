@@ -2,8 +2,12 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
@@ -37,7 +41,7 @@ final class FastPath {
             return null;
         }
         var table = context.catalog().relation(entry.relation());
-        if (table == null || table.kind() != 'r') {
+        if (table == null || table.kind() != RelationKind.TABLE) {
             return null;
         }
         var primary = table.rowIndex();
@@ -107,7 +111,7 @@ final class FastPath {
     /// Whether the condition gives one of the key's columns, by exactly the index's equality.
     private static boolean bind(Expr condition, Relation.Index primary, @Nullable Expr[] equal) {
         if (!(condition instanceof Expr.OperatorCall call)
-                || call.kind() != 'n'
+                || call.kind() != OperatorForm.PLAIN
                 || call.arguments().size() != 2) {
             return false;
         }

@@ -1,7 +1,10 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.query.RowCompareKind;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -12,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// Finds out what conditions say about the columns of one index, from its first column on.
 final class IndexMatcher {
 
-    private final Level level;
+    private final QueryLevel level;
     private final long table;
     private final Relation.Index index;
-    private final IndexKeys source;
+    private final IndexExpressions source;
     private final List<Expr> keys;
     private final List<Clause> clauses;
 
@@ -29,7 +32,7 @@ final class IndexMatcher {
     /// What a condition says of a key. `isExact`: nothing else.
     private record Match(int strategy, Expr value, boolean isExact) {}
 
-    IndexMatcher(IndexKeys index, List<Clause> clauses) {
+    IndexMatcher(IndexExpressions index, List<Clause> clauses) {
         this.level = index.table().level;
         this.table = index.table().bit;
         this.index = index.index();
@@ -112,7 +115,7 @@ final class IndexMatcher {
                     && isKey(call.scalar(), place)
                     && strategy(call.operator(), place) == OperatorFamilies.EQUAL
                     && isGiven(call.array())) {
-                anyOf = KeyValues.fitElements(call.array(), call.operator());
+                anyOf = IndexBoundValues.fitElements(call.array(), call.operator());
                 if (anyOf == null) {
                     continue;
                 }
@@ -132,7 +135,7 @@ final class IndexMatcher {
             var match = match(clause, place);
             if (match != null) {
                 range(clause, match);
-            } else if (Patterns.isPattern(clause.expression)) {
+            } else if (LikePrefix.isPattern(clause.expression)) {
                 prefix(clause, place);
             }
         }
@@ -154,21 +157,22 @@ final class IndexMatcher {
 
     private void prefix(Clause clause, int place) {
         var call = (Expr.OperatorCall) clause.expression;
-        var prefix = Patterns.prefix(call);
+        var prefix = LikePrefix.prefix(call);
         if (prefix != null
                 && from == null
                 && to == null
                 && isKey(call.arguments().getFirst(), place)) {
-            from = new Plan.Bound(Patterns.text(prefix), true);
-            var end = Patterns.behind(prefix);
-            to = end == null ? null : new Plan.Bound(Patterns.text(end), false);
+            from = new Plan.Bound(LikePrefix.text(prefix), true);
+            var end = LikePrefix.behind(prefix);
+            to = end == null ? null : new Plan.Bound(LikePrefix.text(end), false);
             bounding.add(clause);
         }
     }
 
     private @Nullable Match match(Clause clause, int place) {
         return switch (clause.expression) {
-            case Expr.OperatorCall call when call.kind() == 'n' && call.arguments().size() == 2 -> {
+            case Expr.OperatorCall call
+                    when call.kind() == OperatorForm.PLAIN && call.arguments().size() == 2 -> {
                 var found = match(call, place);
                 if (found == null) {
                     var commuted = OperatorFamilies.commuted(call);
@@ -197,8 +201,8 @@ final class IndexMatcher {
         }
         var fitted =
                 strategy == OperatorFamilies.EQUAL
-                        ? KeyValues.fitEqual(value, value.type(), key.type())
-                        : KeyValues.fit(value, value.type(), key.type());
+                        ? IndexBoundValues.fitEqual(value, value.type(), key.type())
+                        : IndexBoundValues.fit(value, value.type(), key.type());
         return fitted == null ? null : new Match(strategy, fitted, true);
     }
 
@@ -211,7 +215,8 @@ final class IndexMatcher {
                 || strategy(rows.operators().getFirst(), place) == 0) {
             return null;
         }
-        boolean isLess = rows.kind() == 'l' || rows.kind() == 'm';
+        boolean isLess =
+                rows.kind() == RowCompareKind.LESS || rows.kind() == RowCompareKind.LESS_OR_EQUAL;
         return new Match(
                 isLess ? OperatorFamilies.LESS_OR_EQUAL : OperatorFamilies.GREATER_OR_EQUAL,
                 value,
@@ -220,7 +225,7 @@ final class IndexMatcher {
 
     /// Whether the value is there before the table is read.
     private boolean isGiven(Expr value) {
-        return !Bits.meet(level.bits(value), table) && !Volatility.isVolatile(value);
+        return !TableSets.meet(level.bits(value), table) && !VolatilityCheck.isVolatile(value);
     }
 
     private int strategy(int operator, int place) {

@@ -11,9 +11,9 @@ import java.util.Map;
 /// and which outer joins limit the order.
 final class JoinGraph {
 
-    final Level level;
+    final QueryLevel level;
     final List<OuterJoin> outerJoins = new ArrayList<>();
-    final EqualityClasses classes;
+    final EquivalenceClasses classes;
     final long tables;
 
     /// Conditions that are the same for all rows.
@@ -38,9 +38,9 @@ final class JoinGraph {
     /// Where conditions stand: `below` is the join that they belong to, if it is an outer one.
     private record Place(int region, long all, boolean isNullable) {}
 
-    JoinGraph(Level level, JoinTree tree) {
+    JoinGraph(QueryLevel level, JoinTree tree) {
         this.level = level;
-        this.classes = new EqualityClasses(level);
+        this.classes = new EquivalenceClasses(level);
         this.strictness = new Strictness(level);
         this.tables = visit(tree, region(tree), false).all();
         mirrorConstants();
@@ -119,11 +119,11 @@ final class JoinGraph {
         var equalities = new ArrayList<Clause>();
         for (var condition : conditions) {
             var clause = new Clause(level, condition, join.left | join.right, 0, 0, null);
-            if (Bits.contains(join.right, clause.seen)) {
+            if (TableSets.contains(join.right, clause.seen)) {
                 continue;
             }
             if (!clause.joins(join.left, join.right)
-                    || Volatility.isVolatile(condition)
+                    || VolatilityCheck.isVolatile(condition)
                     || OperatorFamilies.equalityFamily(((Expr.OperatorCall) condition).operator())
                             == 0) {
                 return List.of();
@@ -138,7 +138,8 @@ final class JoinGraph {
         long seen = level.bits(condition);
         if (seen == 0) {
             // Without FROM there is one row, and no table that could ask for each.
-            if (!place.isNullable() && (place.all() == 0 || !Volatility.isVolatile(condition))) {
+            if (!place.isNullable()
+                    && (place.all() == 0 || !VolatilityCheck.isVolatile(condition))) {
                 gates.add(condition);
             } else {
                 // Outer joins in this place must not move above one around it, and take it along.
@@ -157,7 +158,7 @@ final class JoinGraph {
     private void distribute(Expr condition, OuterJoin join, int outside, int inside) {
         long seen = level.bits(condition);
         boolean isFull = join.kind == Query.JoinKind.FULL;
-        if (seen != 0 && !isFull && Bits.contains(join.right, seen)) {
+        if (seen != 0 && !isFull && TableSets.contains(join.right, seen)) {
             distribute(condition, new Place(inside, join.right, true));
             return;
         }
@@ -168,11 +169,11 @@ final class JoinGraph {
         joining.add(clause);
         // Asked below an outer join inside, it would turn rows into nulls, which it may accept.
         if (!isFull
-                && !Bits.meet(delay.nullable(), join.right)
+                && !TableSets.meet(delay.nullable(), join.right)
                 && clause.joins(join.left, join.right)
                 && OperatorFamilies.equalityFamily(((Expr.OperatorCall) condition).operator())
                         != 0) {
-            boolean isLeftOutside = Bits.contains(join.left, clause.left);
+            boolean isLeftOutside = TableSets.contains(join.left, clause.left);
             mirrors.add(
                     new Mirror(
                             clause.operand(isLeftOutside ? 0 : 1),
@@ -194,24 +195,24 @@ final class JoinGraph {
             for (var join : outerJoins) {
                 boolean isFull = join.kind == Query.JoinKind.FULL;
                 if (join.kind == Query.JoinKind.SEMI
-                        || !(Bits.meet(tables, join.leastRight)
-                                || (isFull && Bits.meet(tables, join.leastLeft)))) {
+                        || !(TableSets.meet(tables, join.leastRight)
+                                || (isFull && TableSets.meet(tables, join.leastLeft)))) {
                     continue;
                 }
                 long needed = join.leastLeft | join.leastRight;
-                if (!Bits.contains(tables, needed)) {
+                if (!TableSets.contains(tables, needed)) {
                     tables |= needed;
                     grows = true;
                 }
                 nullable |= join.leastRight | (isFull ? join.leastLeft : 0);
-                join.delaysUpper |= isFilter && !isFull && Bits.meet(tables, join.leastLeft);
+                join.delaysUpper |= isFilter && !isFull && TableSets.meet(tables, join.leastLeft);
             }
         }
         return new Delay(tables, nullable & seen);
     }
 
     private void add(Clause clause) {
-        if (Bits.isSingle(clause.tables)) {
+        if (TableSets.isSingle(clause.tables)) {
             var own = level.expanded(clause.expression);
             var filter =
                     own.equals(clause.expression)
@@ -242,14 +243,14 @@ final class JoinGraph {
     }
 
     /// What follows for single tables, and with a constant for all.
-    private void derive(EqualityClass known) {
+    private void derive(EquivalenceClass known) {
         var constant = known.constant();
         if (constant == null) {
             for (int i = 0; i < known.members.size(); i++) {
                 var member = known.members.get(i);
                 for (int j = 0; j < i; j++) {
                     var other = known.members.get(j);
-                    if (other.tables() == member.tables() && Bits.isSingle(member.tables())) {
+                    if (other.tables() == member.tables() && TableSets.isSingle(member.tables())) {
                         derive(known, known.equal(other, member));
                         break;
                     }
@@ -264,7 +265,7 @@ final class JoinGraph {
         }
     }
 
-    private void derive(EqualityClass known, Expr condition) {
+    private void derive(EquivalenceClass known, Expr condition) {
         long seen = level.bits(condition);
         if (seen == 0) {
             var simple = Simplifier.simplify(level.planning.context, condition);
@@ -279,9 +280,9 @@ final class JoinGraph {
         }
     }
 
-    private long someTables(EqualityClass known) {
+    private long someTables(EquivalenceClass known) {
         return known.members.stream()
-                .mapToLong(EqualityClass.Member::tables)
+                .mapToLong(EquivalenceClass.Member::tables)
                 .filter(tables -> tables != 0)
                 .findFirst()
                 .orElse(regions.get(known.region));
@@ -292,9 +293,9 @@ final class JoinGraph {
         var found = new ArrayList<Clause>();
         long both = a | b;
         for (var clause : joining) {
-            if (Bits.contains(both, clause.tables)
-                    && !Bits.contains(a, clause.tables)
-                    && !Bits.contains(b, clause.tables)) {
+            if (TableSets.contains(both, clause.tables)
+                    && !TableSets.contains(a, clause.tables)
+                    && !TableSets.contains(b, clause.tables)) {
                 found.add(clause);
             }
         }
@@ -316,7 +317,7 @@ final class JoinGraph {
             boolean isExists = join.kind == Query.JoinKind.SEMI || join.kind == Query.JoinKind.ANTI;
             if (isExists
                     && !join.givesNulls
-                    && Bits.contains(tables, join.right | join.leastLeft)) {
+                    && TableSets.contains(tables, join.right | join.leastLeft)) {
                 hidden |= join.right;
             }
         }
@@ -327,8 +328,8 @@ final class JoinGraph {
     boolean givesNulls(Path left, Path right) {
         for (var join : outerJoins) {
             if (join.givesNulls
-                    && Bits.contains(left.tables(), join.leastLeft)
-                    && Bits.contains(right.tables(), join.leastRight)) {
+                    && TableSets.contains(left.tables(), join.leastLeft)
+                    && TableSets.contains(right.tables(), join.leastRight)) {
                 return true;
             }
         }
@@ -338,7 +339,7 @@ final class JoinGraph {
     /// Whether a condition ties these sides, so that joining them early makes sense.
     boolean areTied(long a, long b) {
         for (var clause : joining) {
-            if (Bits.meet(clause.seen, a) && Bits.meet(clause.seen, b)) {
+            if (TableSets.meet(clause.seen, a) && TableSets.meet(clause.seen, b)) {
                 return true;
             }
         }
@@ -346,8 +347,8 @@ final class JoinGraph {
             boolean isLeft = false;
             boolean isRight = false;
             for (var member : known.members) {
-                isLeft |= Bits.meet(member.tables(), a);
-                isRight |= Bits.meet(member.tables(), b);
+                isLeft |= TableSets.meet(member.tables(), a);
+                isRight |= TableSets.meet(member.tables(), b);
             }
             if (isLeft && isRight && known.constant() == null) {
                 return true;

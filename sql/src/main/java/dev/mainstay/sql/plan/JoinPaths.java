@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.function.Operators;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
@@ -166,16 +167,16 @@ final class JoinPaths {
         }
         var compared = new ArrayList<Expr>();
         for (var equality : join.equalities) {
-            compared.add(equality.operand(Bits.contains(join.right, equality.left) ? 0 : 1));
+            compared.add(equality.operand(TableSets.contains(join.right, equality.left) ? 0 : 1));
         }
         return Uniqueness.isUnique(scan.table(), compared);
     }
 
     private double distinct(OuterJoin join) {
         double distinct = 1;
-        var contents = new Contents(graph.level);
+        var contents = new ColumnEstimates(graph.level);
         for (var equality : join.equalities) {
-            int inside = Bits.contains(join.right, equality.left) ? 0 : 1;
+            int inside = TableSets.contains(join.right, equality.left) ? 0 : 1;
             distinct *= contents.distinct(equality.operand(inside));
         }
         return distinct;
@@ -184,11 +185,11 @@ final class JoinPaths {
     private void pair(Task task, JoinRelation looping, List<Path> inners) {
         for (var outer : looping.paths) {
             for (var inner : inners) {
-                if (Bits.meet(outer.needs(), inner.tables())) {
+                if (TableSets.meet(outer.needs(), inner.tables())) {
                     continue;
                 }
                 loop(task, outer, inner);
-                if (!Bits.meet(inner.needs(), outer.tables())) {
+                if (!TableSets.meet(inner.needs(), outer.tables())) {
                     hash(task, outer, inner);
                 }
             }
@@ -198,8 +199,8 @@ final class JoinPaths {
     private void hash(Task task, JoinRelation probing, JoinRelation hashed) {
         for (var outer : probing.paths) {
             for (var inner : hashed.paths) {
-                if (!Bits.meet(outer.needs(), inner.tables())
-                        && !Bits.meet(inner.needs(), outer.tables())) {
+                if (!TableSets.meet(outer.needs(), inner.tables())
+                        && !TableSets.meet(inner.needs(), outer.tables())) {
                     hash(task, outer, inner);
                 }
             }
@@ -214,17 +215,17 @@ final class JoinPaths {
             return false;
         }
         return needs == 0
-                || Bits.contains(task.sources(), needs)
-                || Bits.meet(right.needs(), left.tables())
+                || TableSets.contains(task.sources(), needs)
+                || TableSets.meet(right.needs(), left.tables())
                 || isLateral(left, needs)
                 || isLateral(right, needs);
     }
 
     private static boolean isLateral(Path path, long needs) {
         return switch (path) {
-            case Path.Scan scan -> scan.handed().isEmpty() && Bits.meet(scan.needs(), needs);
+            case Path.Scan scan -> scan.handed().isEmpty() && TableSets.meet(scan.needs(), needs);
             case Path.Join join ->
-                    Bits.meet(join.needs(), needs)
+                    TableSets.meet(join.needs(), needs)
                             && (isLateral(join.left(), needs) || isLateral(join.right(), needs));
             case Path.Kept kept -> isLateral(kept.input(), needs);
             default -> false;
@@ -235,21 +236,21 @@ final class JoinPaths {
         long needs = (left.needs() | right.needs()) & ~left.tables();
         boolean isFull = task.kind() == Query.JoinKind.FULL;
         if (!isSensible(task, left, right, needs)
-                || Bits.meet(right.needs(), graph.hidden(left.tables()))
-                || (isFull && (task.keys() > 0 || Bits.meet(right.needs(), left.tables())))) {
+                || TableSets.meet(right.needs(), graph.hidden(left.tables()))
+                || (isFull && (task.keys() > 0 || TableSets.meet(right.needs(), left.tables())))) {
             return;
         }
         var on = right.applied().isEmpty() ? task.on() : open(task.on(), left, right);
         double condition =
                 on.size() == task.on().size() ? task.onCost() : Costs.of(BaseTable.expressions(on));
-        var inner = Bits.meet(right.needs(), left.tables()) ? right : kept(left, right);
+        var inner = TableSets.meet(right.needs(), left.tables()) ? right : kept(left, right);
         double outerRows = Math.max(1, left.cost().rows());
         double again =
                 inner instanceof Path.Kept
                         ? inner.cost().rows() * Costs.OPERATOR
                         : inner.cost().total();
         double innerRows = Math.max(1, inner.cost().rows());
-        if (task.keys() > 0 && !isSingle(left) && !Bits.meet(right.needs(), left.tables())) {
+        if (task.keys() > 0 && !isSingle(left) && !TableSets.meet(right.needs(), left.tables())) {
             // A hash table costs little more, and does not suffer if there are more rows.
             outerRows = Math.max(FEWEST, outerRows);
             innerRows = Math.max(FEWEST, innerRows);
@@ -336,8 +337,9 @@ final class JoinPaths {
 
     static boolean isHashable(Clause clause, long left, long right) {
         return clause.joins(left, right)
-                && Operators.get(((Expr.OperatorCall) clause.expression).operator()).canHash()
-                && !Volatility.isVolatile(clause.expression);
+                && BuiltInOperators.get(((Expr.OperatorCall) clause.expression).operator())
+                        .canHash()
+                && !VolatilityCheck.isVolatile(clause.expression);
     }
 
     private void join(
@@ -350,7 +352,7 @@ final class JoinPaths {
             double startup,
             double total,
             List<Path.Order> order) {
-        if (Dominance.isBeaten(task.result().paths, startup, total, needs, order)) {
+        if (PathPruning.isBeaten(task.result().paths, startup, total, needs, order)) {
             return;
         }
         List<Clause> applied = List.of();
@@ -364,7 +366,7 @@ final class JoinPaths {
                         total,
                         task.result().rows,
                         left.cost().width() + right.cost().width());
-        Dominance.add(
+        PathPruning.add(
                 task.result().paths,
                 new Path.Join(
                         task.kind(),

@@ -10,9 +10,9 @@ import java.util.List;
 /// partner there at most. Views often have such joins.
 final class JoinRemoval {
 
-    private final Level level;
+    private final QueryLevel level;
 
-    JoinRemoval(Level level) {
+    JoinRemoval(QueryLevel level) {
         this.level = level;
     }
 
@@ -35,7 +35,7 @@ final class JoinRemoval {
             case JoinTree.Outer outer -> {
                 if (outer.kind() == Query.JoinKind.LEFT
                         && outer.right() instanceof JoinTree.Leaf leaf
-                        && !Bits.meet(asked, level.bits(leaf))
+                        && !TableSets.meet(asked, level.bits(leaf))
                         && isUnique(leaf.entry(), JoinTree.parts(outer.conditions()))) {
                     yield reduce(outer.left(), asked);
                 }
@@ -62,7 +62,7 @@ final class JoinRemoval {
         var table = new BaseTable(level, entry, List.of(), List.of(), relation, null, List.of());
         var compared = new ArrayList<Expr>();
         for (var condition : conditions) {
-            if (Volatility.isVolatile(condition)) {
+            if (VolatilityCheck.isVolatile(condition)) {
                 return false;
             }
             var clause = new Clause(level, condition, table.bit, 0, 0, null);
@@ -72,11 +72,13 @@ final class JoinRemoval {
             boolean isEquality =
                     OperatorFamilies.equalityFamily(((Expr.OperatorCall) condition).operator())
                             != 0;
-            if (isEquality && clause.left == table.bit && !Bits.meet(clause.right, table.bit)) {
+            if (isEquality
+                    && clause.left == table.bit
+                    && !TableSets.meet(clause.right, table.bit)) {
                 compared.add(clause.operand(0));
             } else if (isEquality
                     && clause.right == table.bit
-                    && !Bits.meet(clause.left, table.bit)) {
+                    && !TableSets.meet(clause.left, table.bit)) {
                 compared.add(clause.operand(1));
             }
         }

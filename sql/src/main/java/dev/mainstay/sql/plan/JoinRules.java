@@ -38,10 +38,11 @@ final class JoinRules {
                     return null;
                 }
                 choice = match;
-            } else if (!(Bits.meet(a, join.leastRight) && Bits.meet(b, join.leastRight))) {
+            } else if (!(TableSets.meet(a, join.leastRight)
+                    && TableSets.meet(b, join.leastRight))) {
                 // The right side is being joined with a stranger: fine only below a left join
                 // that keeps it in step.
-                if (join.kind != Query.JoinKind.LEFT || Bits.meet(a | b, join.leastLeft)) {
+                if (join.kind != Query.JoinKind.LEFT || TableSets.meet(a | b, join.leastLeft)) {
                     return null;
                 }
                 mustBeLeft = true;
@@ -60,9 +61,10 @@ final class JoinRules {
     private static boolean isTorn(OuterJoin join, long a, long b) {
         long whole = join.left | join.right;
         long both = a | b;
-        boolean isInside = Bits.contains(join.left, both) || Bits.contains(join.right, both);
+        boolean isInside =
+                TableSets.contains(join.left, both) || TableSets.contains(join.right, both);
         boolean isHere = (a == join.left && b == join.right) || (a == join.right && b == join.left);
-        return Bits.meet(both, whole)
+        return TableSets.meet(both, whole)
                 && !isInside
                 && !isHere
                 && !isDone(join, a)
@@ -72,7 +74,7 @@ final class JoinRules {
     /// Whether the outer join is not yet done, nor out of reach.
     private static boolean concerns(OuterJoin join, long a, long b) {
         long both = a | b;
-        if (!Bits.meet(join.leastRight, both) || Bits.contains(join.leastRight, both)) {
+        if (!TableSets.meet(join.leastRight, both) || TableSets.contains(join.leastRight, both)) {
             return false;
         }
         if (isDone(join, a) || isDone(join, b)) {
@@ -82,19 +84,19 @@ final class JoinRules {
     }
 
     private static boolean isDone(OuterJoin join, long side) {
-        return Bits.contains(side, join.leastLeft | join.leastRight);
+        return TableSets.contains(side, join.leastLeft | join.leastRight);
     }
 
     /// The right side was made unique and joined already.
     private static boolean isAbsorbed(OuterJoin join, long side) {
-        return Bits.contains(side, join.right) && side != join.right;
+        return TableSets.contains(side, join.right) && side != join.right;
     }
 
     private static @Nullable Choice match(OuterJoin join, long a, long b) {
-        if (Bits.contains(a, join.leastLeft) && Bits.contains(b, join.leastRight)) {
+        if (TableSets.contains(a, join.leastLeft) && TableSets.contains(b, join.leastRight)) {
             return new Choice(join, false, false);
         }
-        if (Bits.contains(b, join.leastLeft) && Bits.contains(a, join.leastRight)) {
+        if (TableSets.contains(b, join.leastLeft) && TableSets.contains(a, join.leastRight)) {
             return new Choice(join, true, false);
         }
         if (join.kind == Query.JoinKind.SEMI && !join.equalities.isEmpty()) {
@@ -111,8 +113,9 @@ final class JoinRules {
     /// Whether an outer join ties these two, though no condition may.
     boolean areTied(long a, long b) {
         for (var join : joins) {
-            if ((Bits.contains(a, join.leastLeft) && Bits.contains(b, join.leastRight))
-                    || (Bits.contains(b, join.leastLeft) && Bits.contains(a, join.leastRight))) {
+            if ((TableSets.contains(a, join.leastLeft) && TableSets.contains(b, join.leastRight))
+                    || (TableSets.contains(b, join.leastLeft)
+                            && TableSets.contains(a, join.leastRight))) {
                 return true;
             }
         }
@@ -124,7 +127,8 @@ final class JoinRules {
     long sources(long tables, long all) {
         long sources = 0;
         for (var join : joins) {
-            if (Bits.meet(tables, join.leastRight) && !Bits.meet(tables, join.leastLeft)) {
+            if (TableSets.meet(tables, join.leastRight)
+                    && !TableSets.meet(tables, join.leastLeft)) {
                 sources |= all & ~join.leastRight;
             }
         }

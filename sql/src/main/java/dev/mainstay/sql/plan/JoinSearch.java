@@ -65,7 +65,7 @@ final class JoinSearch {
             for (var a : levels.get(left - 1)) {
                 for (var b : levels.get(size - left - 1)) {
                     boolean isTwice = left * 2 == size && a.tables >= b.tables;
-                    if (!isTwice && !Bits.meet(a.tables, b.tables)) {
+                    if (!isTwice && !TableSets.meet(a.tables, b.tables)) {
                         boolean isTied =
                                 graph.areTied(a.tables, b.tables)
                                         || rules.areTied(a.tables, b.tables);
@@ -136,7 +136,7 @@ final class JoinSearch {
                 return null;
             }
             long joined = best.tables;
-            left.removeIf(relation -> Bits.contains(joined, relation.tables));
+            left.removeIf(relation -> TableSets.contains(joined, relation.tables));
             left.add(best);
         }
         return left.getFirst();

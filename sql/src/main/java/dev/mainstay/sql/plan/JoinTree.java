@@ -28,18 +28,18 @@ sealed interface JoinTree {
     /// A condition as written, which is prepared once all that it can speak of is known.
     final class Condition {
 
-        private final Scope scope;
+        private final NameScope scope;
         private final Expr written;
         private @Nullable List<Expr> parts;
 
         /// One that is prepared.
-        static Condition ready(Scope scope, List<Expr> parts) {
+        static Condition ready(NameScope scope, List<Expr> parts) {
             var ready = new Condition(scope, Simplifier.TRUE);
             ready.parts = parts;
             return ready;
         }
 
-        Condition(Scope scope, Expr written) {
+        Condition(NameScope scope, Expr written) {
             this.scope = scope;
             this.written = written;
         }
@@ -51,8 +51,9 @@ sealed interface JoinTree {
                 ready =
                         new ArrayList<>(
                                 Simplifier.conjuncts(
-                                        Factoring.factor(
-                                                new Preparer(scope.level, scope).apply(written))));
+                                        OrFactoring.factor(
+                                                new ExpressionPreprocessor(scope.level, scope)
+                                                        .apply(written))));
                 parts = ready;
             }
             return ready;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.function.Operators;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.seed.Seed;
 import java.util.ArrayList;
@@ -98,7 +98,7 @@ final class OperatorFamilies {
 
     /// For an equality, the one that compares values of only its left or only its right type.
     static int sameType(int equality, boolean isLeft) {
-        var operator = Operators.get(equality);
+        var operator = BuiltInOperators.get(equality);
         int type = isLeft ? operator.left() : operator.right();
         int same = operator(equalityFamily(equality), type, type, EQUAL);
         return same == 0 ? equality : same;
@@ -106,13 +106,13 @@ final class OperatorFamilies {
 
     /// The call whose result is the opposite, or null.
     static Expr.@Nullable OperatorCall negator(Expr.OperatorCall call) {
-        var operator = Operators.of(call.operator());
+        var operator = BuiltInOperators.of(call.operator());
         return operator == null ? null : replaced(call, operator.negator(), call.arguments());
     }
 
     /// The same comparison the other way round, or null.
     static Expr.@Nullable OperatorCall commuted(Expr.OperatorCall call) {
-        var operator = Operators.of(call.operator());
+        var operator = BuiltInOperators.of(call.operator());
         return operator == null
                 ? null
                 : replaced(call, operator.commutator(), call.arguments().reversed());
@@ -120,7 +120,7 @@ final class OperatorFamilies {
 
     private static Expr.@Nullable OperatorCall replaced(
             Expr.OperatorCall call, int oid, List<Expr> arguments) {
-        var operator = Operators.of(oid);
+        var operator = BuiltInOperators.of(oid);
         return operator == null
                 ? null
                 : new Expr.OperatorCall(

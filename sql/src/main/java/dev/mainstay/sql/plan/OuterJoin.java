@@ -44,8 +44,8 @@ final class OuterJoin {
     /// @param seen tables in the condition
     /// @param strict tables without which the condition is not true
     /// @param inner tables below that are joined by inner joins
-    void reduce(long seen, long strict, long inner, List<OuterJoin> below, Level level) {
-        isStrict = Bits.meet(strict, left);
+    void reduce(long seen, long strict, long inner, List<OuterJoin> below, QueryLevel level) {
+        isStrict = TableSets.meet(strict, left);
         if (kind == Query.JoinKind.FULL) {
             isStrict = false;
             return;
@@ -56,7 +56,7 @@ final class OuterJoin {
             reduce(seen, strict, other);
         }
         for (var placeholder : level.placeholders()) {
-            if (Bits.contains(right, placeholder.tables())) {
+            if (TableSets.contains(right, placeholder.tables())) {
                 leastRight |= placeholder.tables();
             }
         }
@@ -67,19 +67,19 @@ final class OuterJoin {
     private void reduce(long seen, long strict, OuterJoin other) {
         long whole = other.left | other.right;
         if (other.kind == Query.JoinKind.FULL) {
-            leastLeft |= Bits.meet(left, whole) ? whole : 0;
-            leastRight |= Bits.meet(right, whole) ? whole : 0;
+            leastLeft |= TableSets.meet(left, whole) ? whole : 0;
+            leastRight |= TableSets.meet(right, whole) ? whole : 0;
             return;
         }
         boolean isExists = kind != Query.JoinKind.LEFT;
-        if (Bits.meet(left, other.right)
-                && Bits.meet(seen, other.right)
-                && (isExists || !Bits.meet(strict, other.leastRight))) {
+        if (TableSets.meet(left, other.right)
+                && TableSets.meet(seen, other.right)
+                && (isExists || !TableSets.meet(strict, other.leastRight))) {
             leastLeft |= whole;
         }
-        if (Bits.meet(right, other.right)
-                && (Bits.meet(seen, other.right)
-                        || !Bits.meet(seen, other.leastLeft)
+        if (TableSets.meet(right, other.right)
+                && (TableSets.meet(seen, other.right)
+                        || !TableSets.meet(seen, other.leastLeft)
                         || isExists
                         || other.kind != Query.JoinKind.LEFT
                         || !other.isStrict

@@ -13,13 +13,13 @@ import java.util.Set;
 /// for rows without a partner.
 final class OuterJoinReduction {
 
-    private final Level level;
+    private final QueryLevel level;
     private final Strictness strictness;
 
     /// Columns that an anti-join makes null: nobody has to ask that again.
     private final Set<Expr> settled = new HashSet<>();
 
-    OuterJoinReduction(Level level) {
+    OuterJoinReduction(QueryLevel level) {
         this.level = level;
         this.strictness = new Strictness(level);
     }
@@ -27,7 +27,7 @@ final class OuterJoinReduction {
     /// Forgets the null columns of anti-joins that nobody asks for.
     ///
     /// @param asked tables whose columns are asked for above the tree
-    static JoinTree withoutNulls(Level level, JoinTree tree, long asked) {
+    static JoinTree withoutNulls(QueryLevel level, JoinTree tree, long asked) {
         if (!hasOuter(tree)) {
             return tree;
         }
@@ -48,13 +48,13 @@ final class OuterJoinReduction {
                         withoutNulls(level, outer.left(), all | inside(level, outer.right())),
                         withoutNulls(level, outer.right(), all | inside(level, outer.left())),
                         outer.conditions(),
-                        outer.isNullable() && Bits.meet(asked, level.bits(outer.right())));
+                        outer.isNullable() && TableSets.meet(asked, level.bits(outer.right())));
             }
         };
     }
 
     /// Tables that the conditions of the other items speak of, as those of a LATERAL one may.
-    static long beside(Level level, JoinTree.Inner inner, JoinTree own) {
+    static long beside(QueryLevel level, JoinTree.Inner inner, JoinTree own) {
         long bits = 0;
         for (var item : inner.items()) {
             bits |= item.equals(own) ? 0 : inside(level, item);
@@ -63,7 +63,7 @@ final class OuterJoinReduction {
     }
 
     /// Tables that any condition inside the tree speaks of.
-    static long inside(Level level, JoinTree tree) {
+    static long inside(QueryLevel level, JoinTree tree) {
         return switch (tree) {
             case JoinTree.Leaf _ -> 0;
             case JoinTree.Inner inner -> {
@@ -81,7 +81,7 @@ final class OuterJoinReduction {
     }
 
     /// Tables that the conditions speak of.
-    static long bits(Level level, List<JoinTree.Condition> conditions) {
+    static long bits(QueryLevel level, List<JoinTree.Condition> conditions) {
         long bits = 0;
         for (var condition : JoinTree.parts(conditions)) {
             bits |= level.bits(condition);
@@ -138,8 +138,8 @@ final class OuterJoinReduction {
     private JoinTree outer(JoinTree.Outer outer, long present, List<Expr> absent) {
         var left = outer.left();
         var right = outer.right();
-        boolean needsLeft = Bits.meet(present, level.bits(left));
-        boolean needsRight = Bits.meet(present, level.bits(right));
+        boolean needsLeft = TableSets.meet(present, level.bits(left));
+        boolean needsRight = TableSets.meet(present, level.bits(right));
         return switch (outer.kind()) {
             case FULL -> {
                 if (needsLeft && needsRight) {
@@ -189,7 +189,7 @@ final class OuterJoinReduction {
         for (var column : absent) {
             // A partner has a value in this column: the join's condition or the table demands it.
             if (column instanceof Expr.Var v
-                    && Bits.contains(level.bits(right), level.bits(v))
+                    && TableSets.contains(level.bits(right), level.bits(v))
                     && (needsValue(conditions, v) || isNotNull(right, v))) {
                 isAnti = true;
                 settled.add(v);

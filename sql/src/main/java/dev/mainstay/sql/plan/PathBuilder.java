@@ -1,7 +1,9 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +21,7 @@ final class PathBuilder {
     private static final int BYTEA_EQUAL = 1955;
 
     private final JoinGraph graph;
-    private final Level level;
+    private final QueryLevel level;
     private @Nullable Loop around;
 
     PathBuilder(JoinGraph graph) {
@@ -31,12 +33,12 @@ final class PathBuilder {
     private final class Loop {
 
         final long tables;
-        final Layout row;
+        final RowLayout row;
         final @Nullable Loop outer;
         final Map<Expr, Expr.Param> handed = new HashMap<>();
         final List<Plan.Assign> assigns = new ArrayList<>();
 
-        Loop(long tables, Layout row, @Nullable Loop outer) {
+        Loop(long tables, RowLayout row, @Nullable Loop outer) {
             this.tables = tables;
             this.row = row;
             this.outer = outer;
@@ -44,7 +46,7 @@ final class PathBuilder {
 
         /// The expression with this loop's row, and those around it, at hand.
         Expr value(Expr expression) {
-            return new Resolver(row, null, this::missing).apply(expression);
+            return new SlotResolver(row, null, this::missing).apply(expression);
         }
 
         private Expr missing(Expr column) {
@@ -58,7 +60,7 @@ final class PathBuilder {
     private Expr parameter(Expr column, @Nullable Loop from) {
         long tables = level.bits(column);
         for (var loop = from; loop != null; loop = loop.outer) {
-            if (Bits.contains(loop.tables, tables)) {
+            if (TableSets.contains(loop.tables, tables)) {
                 var known = loop.handed.get(column);
                 if (known == null) {
                     int number = level.planning.newParameter();
@@ -72,12 +74,12 @@ final class PathBuilder {
         throw new IllegalStateException("a column is not there: " + column);
     }
 
-    private Resolver resolver(Layout left, @Nullable Layout right) {
-        return new Resolver(left, right, column -> missing((Expr.Var) column, left, right));
+    private SlotResolver resolver(RowLayout left, @Nullable RowLayout right) {
+        return new SlotResolver(left, right, column -> missing((Expr.Var) column, left, right));
     }
 
     /// A computed column that is asked for before it was made a column stands for its expression.
-    private Expr missing(Expr.Var column, Layout left, @Nullable Layout right) {
+    private Expr missing(Expr.Var column, RowLayout left, @Nullable RowLayout right) {
         var placeholder = level.placeholder(column.entry());
         return placeholder == null || isColumn(column, around)
                 ? parameter(column, around)
@@ -94,7 +96,7 @@ final class PathBuilder {
         return false;
     }
 
-    Step build(Path path) {
+    PlanDraft build(Path path) {
         var step =
                 switch (path) {
                     case Path.Scan scan -> scan(scan);
@@ -135,11 +137,11 @@ final class PathBuilder {
     }
 
     /// Adds the columns that have to be computed as soon as these tables are joined.
-    private Step computed(Step step, long tables) {
+    private PlanDraft computed(PlanDraft step, long tables) {
         var columns = new ArrayList<Expr>();
         var expressions = new ArrayList<Expr>();
         for (var placeholder : level.placeholders()) {
-            if (Bits.contains(tables, placeholder.tables())
+            if (TableSets.contains(tables, placeholder.tables())
                     && step.layout().place(placeholder.column()) < 0) {
                 columns.add(placeholder.column());
                 expressions.add(placeholder.expression());
@@ -149,27 +151,27 @@ final class PathBuilder {
     }
 
     /// Adds columns with what these expressions give.
-    private Step with(Step step, List<Expr> columns, List<Expr> expressions) {
+    private PlanDraft with(PlanDraft step, List<Expr> columns, List<Expr> expressions) {
         var resolver = resolver(step.layout(), null);
         var all = new ArrayList<>(resolver.all(step.layout().columns()));
         all.addAll(resolver.all(expressions));
         var cost = level.planning.costs.project(step.plan().cost(), all);
-        return new Step(
+        return new PlanDraft(
                 new Plan.Project(step.plan(), all, cost),
                 step.layout().with(columns),
                 step.order());
     }
 
-    private Step scan(Path.Scan path) {
+    private PlanDraft scan(Path.Scan path) {
         var table = path.table();
-        var layout = new Layout(table.columns);
+        var layout = new RowLayout(table.columns);
         if (table.relation == null) {
             return ready(path, layout);
         }
         var conditions = new ArrayList<>(table.filters);
         conditions.addAll(path.handed());
-        if (SystemTables.isComputed(table.relation)) {
-            return new Step(system(path, table.relation, conditions), layout, List.of());
+        if (SystemTableEstimates.isComputed(table.relation)) {
+            return new PlanDraft(system(path, table.relation, conditions), layout, List.of());
         }
         var use = path.use();
         if (use != null) {
@@ -177,7 +179,7 @@ final class PathBuilder {
         }
         var filter = condition(conditions, resolver(layout, null));
         int[] columns = attributes(layout);
-        return new Step(
+        return new PlanDraft(
                 use == null
                         ? new Plan.SeqScan(
                                 table.relation, table.alias(), columns, filter, path.cost())
@@ -186,14 +188,14 @@ final class PathBuilder {
                 List.of());
     }
 
-    private Step branches(Path.Branches path) {
+    private PlanDraft branches(Path.Branches path) {
         var steps = path.parts().stream().map(this::build).toList();
         var layout = steps.getFirst().layout();
         Plan plan =
                 new Plan.Append(
-                        steps.stream().map(Step::plan).toList(), layout.size(), path.cost());
+                        steps.stream().map(PlanDraft::plan).toList(), layout.size(), path.cost());
         if (path.mayOverlap()) {
-            var key = RowLocks.key(path.table().entry);
+            var key = RowLockPlanner.key(path.table().entry);
             var columns = layout.columns();
             plan =
                     new Plan.Aggregate(
@@ -207,12 +209,12 @@ final class PathBuilder {
                             false,
                             path.cost());
         }
-        return filtered(new Step(plan, layout, List.of()), path.filters(), path.cost());
+        return filtered(new PlanDraft(plan, layout, List.of()), path.filters(), path.cost());
     }
 
     private Plan index(
             Path.Scan path, IndexUse use, Relation relation, int[] columns, @Nullable Expr filter) {
-        var outside = resolver(Layout.EMPTY, null);
+        var outside = resolver(RowLayout.EMPTY, null);
         return new Plan.IndexScan(
                 relation,
                 path.table().alias(),
@@ -228,7 +230,7 @@ final class PathBuilder {
                 path.cost());
     }
 
-    private static Plan.@Nullable Bound bound(Plan.@Nullable Bound bound, Resolver resolver) {
+    private static Plan.@Nullable Bound bound(Plan.@Nullable Bound bound, SlotResolver resolver) {
         return bound == null
                 ? null
                 : new Plan.Bound(resolver.apply(bound.value()), bound.isInclusive());
@@ -236,11 +238,11 @@ final class PathBuilder {
 
     private Plan system(Path.Scan path, Relation relation, List<Clause> conditions) {
         var table = path.table();
-        var layout = new Layout(table.columns);
-        var outside = resolver(Layout.EMPTY, null);
+        var layout = new RowLayout(table.columns);
+        var outside = resolver(RowLayout.EMPTY, null);
         var pins = new ArrayList<Plan.Pin>();
         for (var clause : conditions) {
-            var pin = Pins.pin(table, relation, clause);
+            var pin = SystemScanKeys.pin(table, relation, clause);
             if (pin != null) {
                 pins.add(new Plan.Pin(pin.attribute(), outside.apply(pin.value())));
             }
@@ -255,7 +257,7 @@ final class PathBuilder {
                 path.cost());
     }
 
-    private static int[] attributes(Layout layout) {
+    private static int[] attributes(RowLayout layout) {
         int[] attributes = new int[layout.size()];
         for (int i = 0; i < attributes.length; i++) {
             attributes[i] = ((Expr.Var) layout.columns().get(i)).attribute();
@@ -263,7 +265,7 @@ final class PathBuilder {
         return attributes;
     }
 
-    private static @Nullable Expr condition(List<Clause> clauses, Resolver resolver) {
+    private static @Nullable Expr condition(List<Clause> clauses, SlotResolver resolver) {
         if (clauses.isEmpty()) {
             return null;
         }
@@ -271,8 +273,7 @@ final class PathBuilder {
         var later = new ArrayList<Expr>();
         for (var clause : clauses) {
             boolean isDear =
-                    dev.mainstay.sql.query.ExprTree.contains(
-                            clause.expression, part -> part instanceof Expr.SubPlan);
+                    ExprTree.contains(clause.expression, part -> part instanceof Expr.SubPlan);
             (isDear ? later : expressions).add(resolver.apply(clause.expression));
         }
         expressions.addAll(later);
@@ -280,7 +281,7 @@ final class PathBuilder {
     }
 
     /// A subquery or function: its own plan, with a filter on it, and whole rows made of columns.
-    private Step ready(Path.Scan path, Layout layout) {
+    private PlanDraft ready(Path.Scan path, RowLayout layout) {
         var table = path.table();
         var step = java.util.Objects.requireNonNull(table.ready);
         var alone = new ArrayList<Plan.Assign>();
@@ -315,7 +316,7 @@ final class PathBuilder {
     private boolean hand(Plan.Assign value) {
         long tables = level.bits(value.value());
         for (var loop = around; loop != null; loop = loop.outer) {
-            if (Bits.meet(loop.tables, tables)) {
+            if (TableSets.meet(loop.tables, tables)) {
                 loop.assigns.add(new Plan.Assign(value.number(), loop.value(value.value())));
                 return true;
             }
@@ -326,12 +327,12 @@ final class PathBuilder {
         return false;
     }
 
-    private Step filtered(Step step, List<Clause> filters, Plan.Cost cost) {
+    private PlanDraft filtered(PlanDraft step, List<Clause> filters, Plan.Cost cost) {
         var condition = condition(filters, resolver(step.layout(), null));
         return condition == null ? step : step.with(new Plan.Filter(step.plan(), condition, cost));
     }
 
-    private Step loop(Path.Join path) {
+    private PlanDraft loop(Path.Join path) {
         var left = build(path.left());
         var loop = new Loop(path.left().tables(), left.layout(), around);
         around = loop;
@@ -349,24 +350,24 @@ final class PathBuilder {
         return joined(path, plan, left, right);
     }
 
-    private Step joined(Path.Join path, Plan plan, Step left, Step right) {
+    private PlanDraft joined(Path.Join path, Plan plan, PlanDraft left, PlanDraft right) {
         var rightColumns = right.layout().columns();
-        Step step;
+        PlanDraft step;
         if (isLeftOnly(path)) {
-            step = new Step(plan, left.layout(), List.of());
+            step = new PlanDraft(plan, left.layout(), List.of());
         } else if (path.kind() == Query.JoinKind.ANTI) {
             var nulls = new ArrayList<Expr>(rightColumns.size());
             for (var column : rightColumns) {
                 nulls.add(new Expr.Const(column.type(), column.typmod(), null, 0));
             }
-            step = with(new Step(plan, left.layout(), List.of()), rightColumns, nulls);
+            step = with(new PlanDraft(plan, left.layout(), List.of()), rightColumns, nulls);
         } else {
-            step = new Step(plan, left.layout().with(rightColumns), List.of());
+            step = new PlanDraft(plan, left.layout().with(rightColumns), List.of());
         }
         return filtered(step, path.filters(), path.cost());
     }
 
-    private Step hash(Path.Join path) {
+    private PlanDraft hash(Path.Join path) {
         var left = build(path.left());
         var right = build(path.right());
         var leftKeys = new ArrayList<Expr>();
@@ -376,7 +377,7 @@ final class PathBuilder {
         for (var clause : path.on()) {
             if (JoinPaths.isHashable(clause, path.left().tables(), path.right().tables())) {
                 var call = (Expr.OperatorCall) clause.expression;
-                if (!Bits.contains(path.left().tables(), clause.left)) {
+                if (!TableSets.contains(path.left().tables(), clause.left)) {
                     call = java.util.Objects.requireNonNull(OperatorFamilies.commuted(call));
                 }
                 leftKeys.add(resolver(left.layout(), null).apply(call.arguments().getFirst()));
@@ -401,13 +402,13 @@ final class PathBuilder {
     }
 
     /// The compared columns are the keys; the others come from any row.
-    private Step once(Path.Once path) {
+    private PlanDraft once(Path.Once path) {
         var input = build(path.input());
         var keys = new ArrayList<Expr>();
         var equalities = new ArrayList<Integer>();
         var places = new ArrayList<Integer>();
         for (var clause : path.equalities()) {
-            boolean isFirst = Bits.contains(path.tables(), clause.left);
+            boolean isFirst = TableSets.contains(path.tables(), clause.left);
             var operator = ((Expr.OperatorCall) clause.expression).operator();
             keys.add(clause.operand(isFirst ? 0 : 1));
             equalities.add(OperatorFamilies.sameType(operator, isFirst));
@@ -430,6 +431,6 @@ final class PathBuilder {
                         List.of(),
                         false,
                         path.cost());
-        return new Step(plan, new Layout(keys), List.of());
+        return new PlanDraft(plan, new RowLayout(keys), List.of());
     }
 }

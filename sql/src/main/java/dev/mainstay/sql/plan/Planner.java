@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,8 @@ public final class Planner {
         if (fast != null) {
             return fast;
         }
-        var planning = new Planning(context);
-        var root = plan(new Level(planning, null, query, null)).plan();
+        var planning = new PlannerState(context);
+        var root = plan(new QueryLevel(planning, null, query, null)).plan();
         return new Plan.Statement(
                 query.command,
                 root,
@@ -27,10 +28,10 @@ public final class Planner {
                 context.catalog().epoch());
     }
 
-    static Step plan(Level level) {
+    static PlanDraft plan(QueryLevel level) {
         return switch (level.scope.query.command) {
             case SELECT -> new QueryPlanner(level).plan();
-            case INSERT, UPDATE, DELETE, MERGE -> new Modifications(level).plan();
+            case INSERT, UPDATE, DELETE, MERGE -> new ModifyPlanner(level).plan();
         };
     }
 
@@ -52,7 +53,7 @@ public final class Planner {
         return columns;
     }
 
-    private static boolean isReadOnly(Query query, Planning planning) {
+    private static boolean isReadOnly(Query query, PlannerState planning) {
         return query.command == Query.Command.SELECT
                 && !planning.locksRows
                 && planning.subPlans.stream().noneMatch(plan -> plan instanceof Plan.Modify);

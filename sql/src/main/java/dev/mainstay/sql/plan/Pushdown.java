@@ -28,7 +28,7 @@ final class Pushdown {
         this.results = results;
     }
 
-    void take(List<Pushed> conditions) {
+    void take(List<PushedCondition> conditions) {
         if (query.limit != null || query.offset != null || query.groupingSets.size() > 1) {
 
             return;
@@ -36,18 +36,18 @@ final class Pushdown {
         for (var condition : conditions) {
             if (canTake(condition) && condition.growth(results) <= Expansion.GROWTH_MAX) {
                 condition.isTaken = true;
-                (Grouping.isNeeded(query) ? having : where).add(condition.over(results));
+                (GroupingPlanner.isNeeded(query) ? having : where).add(condition.over(results));
             }
         }
     }
 
     /// A condition must drop whole partitions and whole sets of duplicates, or none of them.
-    private boolean canTake(Pushed condition) {
+    private boolean canTake(PushedCondition condition) {
         if (condition.isAbout(
                 results,
                 column ->
-                        Step.hasSet(column)
-                                || Volatility.isVolatile(column)
+                        PlanDraft.hasSet(column)
+                                || VolatilityCheck.isVolatile(column)
                                 || ExprTree.contains(column, p -> p instanceof Expr.WindowCall)
                                 || ExprTree.contains(column, p -> p instanceof Expr.SubPlan))) {
             return false;
@@ -63,7 +63,7 @@ final class Pushdown {
         return true;
     }
 
-    private boolean isOver(Pushed condition, List<Query.GroupClause> clauses) {
+    private boolean isOver(PushedCondition condition, List<Query.GroupClause> clauses) {
         Set<Expr> keys = new HashSet<>();
         for (var clause : clauses) {
             for (int i = 0; i < targets.size(); i++) {
@@ -88,7 +88,7 @@ final class Pushdown {
                                     part instanceof Expr.AggregateCall
                                             || part instanceof Expr.Grouping
                                             || part instanceof Expr.SubPlan
-                                            || Volatility.isVolatileItself(part));
+                                            || VolatilityCheck.isVolatileItself(part));
             if (canMove) {
                 where.add(condition);
             }

@@ -1,8 +1,10 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,31 +17,31 @@ import org.jspecify.annotations.Nullable;
 /// the order in which SQL defines them.
 final class QueryPlanner {
 
-    private final Level level;
+    private final QueryLevel level;
     private final Query query;
     private final Costs costs;
     private final Map<Integer, Expr> grouped = new HashMap<>();
     private @Nullable Expr limit;
     private @Nullable Expr offset;
 
-    QueryPlanner(Level level) {
+    QueryPlanner(QueryLevel level) {
         this.level = level;
         this.query = level.scope.query;
         this.costs = level.planning.costs;
     }
 
     /// The rows of the result, without junk columns.
-    Step plan() {
-        new CommonTables(level.scope).plan();
-        Step step;
+    PlanDraft plan() {
+        new CtePlanner(level.scope).plan();
+        PlanDraft step;
         List<Expr> targets;
         if (query.setOperation != null) {
-            targets = targets(new Preparer(level, level.scope));
-            step = new SetOperations(level).plan(query.setOperation, targets, query);
+            targets = targets(new ExpressionPreprocessor(level, level.scope));
+            step = new SetOperationPlanner(level).plan(query.setOperation, targets, query);
             prepareLimit();
             step = sorted(step, keys(query.orderBy));
         } else {
-            var source = new Source(level);
+            var source = new FromPlanner(level);
             targets = targets(source.preparer);
             prepareLimit();
             step = above(source, targets);
@@ -55,13 +57,13 @@ final class QueryPlanner {
     }
 
     private void prepareLimit() {
-        var preparer = new Preparer(level, level.scope);
+        var preparer = new ExpressionPreprocessor(level, level.scope);
         limit = preparer.optional(query.limit);
         offset = preparer.optional(query.offset);
     }
 
     /// Whether there is a row at all; what is in it does not matter.
-    Step planExistence() {
+    PlanDraft planExistence() {
         boolean dependsOnAll =
                 query.setOperation != null
                         || query.hasAggregates
@@ -74,11 +76,11 @@ final class QueryPlanner {
         if (dependsOnAll) {
             return plan();
         }
-        new CommonTables(level.scope).plan();
-        return new Source(level).plan(List.of(), List.of(), null).project(List.of(), costs);
+        new CtePlanner(level.scope).plan();
+        return new FromPlanner(level).plan(List.of(), List.of(), null).project(List.of(), costs);
     }
 
-    private List<Expr> targets(Preparer preparer) {
+    private List<Expr> targets(ExpressionPreprocessor preparer) {
         var targets = new ArrayList<Expr>(query.targets.size());
         int place = 0;
         for (var target : query.targets) {
@@ -110,7 +112,7 @@ final class QueryPlanner {
                 target.expression(),
                 (node, _) ->
                         isNeeded[0] |=
-                                Volatility.isVolatileItself(node)
+                                VolatilityCheck.isVolatileItself(node)
                                         || (node instanceof Expr.FunctionCall call
                                                 && call.returnsSet()));
         return isNeeded[0];
@@ -126,7 +128,7 @@ final class QueryPlanner {
         return results;
     }
 
-    private Step above(Source source, List<Expr> targets) {
+    private PlanDraft above(FromPlanner source, List<Expr> targets) {
         var pushdown = new Pushdown(query, targets, results(targets));
         pushdown.take(level.pushed);
         pushdown.having.addAll(Simplifier.conjuncts(source.preparer.optional(query.having)));
@@ -135,17 +137,19 @@ final class QueryPlanner {
         var having = pushdown.having.isEmpty() ? null : Simplifier.conjunction(pushdown.having);
         var needed = new ArrayList<>(targets);
         needed.addAll(Simplifier.conjuncts(having));
-        var locks = new RowLocks(level);
+        var locks = new RowLockPlanner(level);
         source.lock(locks.entries());
         var wanted = keys(query.orderBy);
-        Step step;
-        if (Grouping.isNeeded(query) && Grouping.isDegenerate(query)) {
+        PlanDraft step;
+        if (GroupingPlanner.isNeeded(query) && GroupingPlanner.isDegenerate(query)) {
             var cost = new Plan.Cost(0, Costs.TUPLE, 1, 0);
-            step = new Step(new Plan.Result(List.of(), having, cost), Layout.EMPTY, List.of());
-        } else if (Grouping.isNeeded(query)) {
-            var grouping = new Grouping(level, query, grouped);
+            step =
+                    new PlanDraft(
+                            new Plan.Result(List.of(), having, cost), RowLayout.EMPTY, List.of());
+        } else if (GroupingPlanner.isNeeded(query)) {
+            var grouping = new GroupingPlanner(level, query, grouped);
             step = source.plan(needed, grouping.order(), null);
-            var extremes = new Extremes(level, source.preparer).plan(step.plan().cost());
+            var extremes = new MinMaxByIndex(level, source.preparer).plan(step.plan().cost());
             step =
                     extremes == null
                             ? grouping.plan(step, targets, having)
@@ -157,7 +161,7 @@ final class QueryPlanner {
             step = source.plan(needed, isFirst ? List.of() : wanted, isFirst ? null : top());
         }
         if (query.hasWindows) {
-            step = new Windows(level, query, source.preparer, this).plan(step, targets);
+            step = new WindowPlanner(level, query, source.preparer, this).plan(step, targets);
         }
         if (!query.distinct.isEmpty()) {
             step = distinct(step, targets);
@@ -166,11 +170,11 @@ final class QueryPlanner {
     }
 
     /// One row, whose aggregates have values of their own.
-    private Step known(List<Expr> targets, Map<Expr, Expr> values) {
+    private PlanDraft known(List<Expr> targets, Map<Expr, Expr> values) {
         targets.replaceAll(target -> known(target, values));
         grouped.replaceAll((_, target) -> known(target, values));
         var cost = new Plan.Cost(0, Costs.TUPLE, 1, 0);
-        return new Step(new Plan.Result(List.of(), null, cost), Layout.EMPTY, List.of());
+        return new PlanDraft(new Plan.Result(List.of(), null, cost), RowLayout.EMPTY, List.of());
     }
 
     private static Expr known(Expr expression, Map<Expr, Expr> values) {
@@ -224,7 +228,7 @@ final class QueryPlanner {
                 clause.areNullsFirst());
     }
 
-    private Step distinct(Step input, List<Expr> targets) {
+    private PlanDraft distinct(PlanDraft input, List<Expr> targets) {
         var keys = keys(query.distinct);
         if (!query.isDistinctOn) {
             var step = input.project(results(targets), costs);
@@ -243,13 +247,13 @@ final class QueryPlanner {
     }
 
     /// All rows are equal.
-    private Step first(Step step) {
-        var one = new Expr.Const(dev.mainstay.sql.type.Oids.INT8, -1, 1L, 0);
+    private PlanDraft first(PlanDraft step) {
+        var one = new Expr.Const(Oids.INT8, -1, 1L, 0);
         var cost = costs.limited(step.plan().cost(), null, one);
         return step.with(new Plan.Limit(step.plan(), null, one, List.of(), cost));
     }
 
-    private Step unique(Step step, List<Expr.SortKey> keys) {
+    private PlanDraft unique(PlanDraft step, List<Expr.SortKey> keys) {
         if (step.isOrderedBy(keys)) {
             return without(step, keys);
         }
@@ -270,7 +274,7 @@ final class QueryPlanner {
                         step.plan(), slots, equalities, List.of(places), List.of(), false, cost));
     }
 
-    private Step without(Step step, List<Expr.SortKey> keys) {
+    private PlanDraft without(PlanDraft step, List<Expr.SortKey> keys) {
         int[] columns = new int[keys.size()];
         var equalities = new ArrayList<Integer>();
         for (int i = 0; i < columns.length; i++) {
@@ -281,8 +285,8 @@ final class QueryPlanner {
         return step.with(new Plan.Unique(step.plan(), columns, equalities, cost));
     }
 
-    private Step sorted(Step step, List<Expr.SortKey> keys) {
-        return Sorting.sort(step, keys, top(), costs);
+    private PlanDraft sorted(PlanDraft step, List<Expr.SortKey> keys) {
+        return SortPlanner.sort(step, keys, top(), costs);
     }
 
     /// How many rows of an order are enough, or null for all.
@@ -292,14 +296,14 @@ final class QueryPlanner {
                         || query.hasSetReturning
                         || query.isDistinctOn
                         || !query.rowMarks.isEmpty();
-        return limit == null || canChange ? null : Sorting.sum(limit, offset);
+        return limit == null || canChange ? null : SortPlanner.sum(limit, offset);
     }
 
-    private Step limited(Step step, List<Expr.SortKey> order) {
+    private PlanDraft limited(PlanDraft step, List<Expr.SortKey> order) {
         if (limit == null && offset == null) {
             return step;
         }
-        var ties = Sorting.resolved(step, order);
+        var ties = SortPlanner.resolved(step, order);
         var cost = costs.limited(step.plan().cost(), offset, limit);
         return step.with(new Plan.Limit(step.plan(), offset, limit, ties, cost));
     }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query.JoinKind;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// match again, and NOT EXISTS, which had no partner, still holds.
 final class RecheckPlanner {
 
-    private final Level level;
+    private final QueryLevel level;
     private final JoinTree tree;
     private final List<Integer> locked;
 
@@ -34,10 +35,10 @@ final class RecheckPlanner {
     /// Placeholders that have their value in the row at the present point of the recheck.
     private final Set<Expr> ready = new HashSet<>();
 
-    private Layout layout = Layout.EMPTY;
+    private RowLayout layout = RowLayout.EMPTY;
 
     /// @param locked the entries of the tables whose rows are locked
-    RecheckPlanner(Level level, JoinTree tree, List<Integer> locked) {
+    RecheckPlanner(QueryLevel level, JoinTree tree, List<Integer> locked) {
         this.level = level;
         this.tree = tree;
         this.locked = locked;
@@ -69,8 +70,8 @@ final class RecheckPlanner {
 
     private Expr witness(int entry) {
         if (level.member(entry).entry() instanceof RangeEntry.Table table
-                && !SystemTables.isComputed(level.planning.relation(table.relation()))) {
-            return RowLocks.key(entry);
+                && !SystemTableEstimates.isComputed(level.planning.relation(table.relation()))) {
+            return RowLockPlanner.key(entry);
         }
         var column = level.addPlaceholder(Simplifier.TRUE, level.bits(entry));
         ready.add(column);
@@ -78,10 +79,10 @@ final class RecheckPlanner {
     }
 
     /// @param row what the locking step reads: the joined tables, then the keys of a sort
-    Recheck plan(Layout row) {
+    Recheck plan(RowLayout row) {
         // A computed column is stale until the end, so no condition may use it.
         layout =
-                new Layout(
+                new RowLayout(
                         ExprTree.map(
                                 row.columns(),
                                 column -> column instanceof Expr.Var ? column : Simplifier.TRUE));
@@ -163,7 +164,7 @@ final class RecheckPlanner {
         return above(
                 join,
                 placeholders(tables),
-                places(column -> Bits.contains(tables, level.bits(column))));
+                places(column -> TableSets.contains(tables, level.bits(column))));
     }
 
     private static Recheck.Join above(
@@ -175,13 +176,14 @@ final class RecheckPlanner {
     private List<Expr> takeFilters(JoinTree part, List<Expr> filters) {
         long tables = level.bits(part);
         var taken = new ArrayList<Expr>();
-        filters.removeIf(filter -> Bits.contains(tables, level.bits(filter)) && taken.add(filter));
+        filters.removeIf(
+                filter -> TableSets.contains(tables, level.bits(filter)) && taken.add(filter));
         return taken;
     }
 
-    private List<Level.Placeholder> within(long tables) {
+    private List<QueryLevel.Placeholder> within(long tables) {
         return level.placeholders().stream()
-                .filter(placeholder -> Bits.contains(tables, placeholder.tables()))
+                .filter(placeholder -> TableSets.contains(tables, placeholder.tables()))
                 .toList();
     }
 
@@ -211,7 +213,7 @@ final class RecheckPlanner {
         }
         var placeholder = level.placeholder(column.entry());
         return placeholder == null || ready.contains(column)
-                ? new Resolver(layout, null, null).apply(column)
+                ? new SlotResolver(layout, null, null).apply(column)
                 : resolved(placeholder.expression());
     }
 }

@@ -1,6 +1,8 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
@@ -52,7 +54,7 @@ public final class RowRuleReader {
     private static List<Relation.Constraint> checks(Relation table) {
         var checks = new ArrayList<Relation.Constraint>();
         for (var constraint : table.constraints()) {
-            if (constraint.kind() == 'c') {
+            if (constraint.kind() == ConstraintKind.CHECK) {
                 checks.add(constraint);
             }
         }

@@ -1,7 +1,8 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.function.Operators;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import java.util.HashMap;
@@ -19,9 +20,9 @@ final class Selectivity {
     private static final double UNKNOWN = 0.5;
     private static final double DEFAULT_ELEMENTS = 10;
 
-    private final Contents contents;
+    private final ColumnEstimates contents;
 
-    Selectivity(Contents contents) {
+    Selectivity(ColumnEstimates contents) {
         this.contents = contents;
     }
 
@@ -67,7 +68,7 @@ final class Selectivity {
     }
 
     private static int range(Expr condition) {
-        if (condition instanceof Expr.OperatorCall call && call.kind() == 'n') {
+        if (condition instanceof Expr.OperatorCall call && call.kind() == OperatorForm.PLAIN) {
             for (var member : OperatorFamilies.of(call.operator())) {
                 return member.strategy() == OperatorFamilies.EQUAL ? 0 : member.strategy();
             }
@@ -108,16 +109,16 @@ final class Selectivity {
         }
         var left = call.arguments().getFirst();
         var right = call.arguments().getLast();
-        if (call.kind() != 'n') {
+        if (call.kind() != OperatorForm.PLAIN) {
             double equal = equal(left, right);
-            return call.kind() == 'd' ? 1 - equal : UNKNOWN;
+            return call.kind() == OperatorForm.IS_DISTINCT_FROM ? 1 - equal : UNKNOWN;
         }
         for (var member : OperatorFamilies.of(call.operator())) {
             return member.strategy() == OperatorFamilies.EQUAL
                     ? equal(left, right)
                     : range(left, right, member.strategy());
         }
-        return switch (Operators.get(call.operator()).name()) {
+        return switch (BuiltInOperators.get(call.operator()).name()) {
             case "<>" -> 1 - equal(left, right);
             case "~~", "~~*", "~", "~*" -> DEFAULT_MATCH;
             case "!~~", "!~~*", "!~", "!~*" -> 1 - DEFAULT_MATCH;
@@ -154,7 +155,7 @@ final class Selectivity {
         double elements = elements(call.array());
         boolean isEquality = OperatorFamilies.equalityFamily(call.operator()) != 0;
         double one = isEquality ? 1 / contents.distinct(call.scalar()) : DEFAULT_RANGE;
-        if (!isEquality && Operators.get(call.operator()).name().equals("<>")) {
+        if (!isEquality && BuiltInOperators.get(call.operator()).name().equals("<>")) {
             one = 1 - 1 / contents.distinct(call.scalar());
         }
         return call.isAll() ? Math.pow(one, elements) : Math.min(1, one * elements);

@@ -1,7 +1,9 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.function.Procedures;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +29,11 @@ final class Simplifier {
             case Expr.FunctionCall e ->
                     e.returnsSet() ? e : call(context, e, e.function(), e.arguments());
             case Expr.OperatorCall e
-                    when e.kind() == 'n'
+                    when e.kind() == OperatorForm.PLAIN
                             && (e.operator() == BOOL_EQUAL || e.operator() == BOOL_UNEQUAL) ->
                     booleanEquality(context, e);
             case Expr.OperatorCall e ->
-                    e.kind() == 'n'
+                    e.kind() == OperatorForm.PLAIN
                             ? call(context, e, e.function(), e.arguments())
                             : constants(context, e, e.function(), e.arguments());
             case Expr.ScalarArrayCall e ->
@@ -81,7 +83,7 @@ final class Simplifier {
     /// A strict function of NULL is NULL, whatever the other arguments are.
     private static Expr call(
             PlanContext context, Expr expression, int function, List<Expr> arguments) {
-        var procedure = Procedures.of(function);
+        var procedure = BuiltInProcedures.of(function);
         if (procedure != null && procedure.isStrict()) {
             for (var argument : arguments) {
                 if (argument instanceof Expr.Const known && known.value() == null) {
@@ -94,8 +96,8 @@ final class Simplifier {
 
     private static Expr constants(
             PlanContext context, Expr expression, int function, List<Expr> arguments) {
-        var procedure = Procedures.of(function);
-        return procedure == null || procedure.volatility() != 'i'
+        var procedure = BuiltInProcedures.of(function);
+        return procedure == null || procedure.volatility() != Volatility.IMMUTABLE
                 ? expression
                 : folded(context, expression, arguments);
     }
@@ -197,7 +199,8 @@ final class Simplifier {
     }
 
     private static Expr negatedOperator(Expr.OperatorCall condition) {
-        var negator = condition.kind() == 'n' ? OperatorFamilies.negator(condition) : null;
+        var negator =
+                condition.kind() == OperatorForm.PLAIN ? OperatorFamilies.negator(condition) : null;
         return negator == null ? new Expr.Bool(Expr.BoolKind.NOT, List.of(condition), 0) : negator;
     }
 

@@ -32,7 +32,7 @@ public final class SizedStatistics implements Statistics {
     public @Nullable Table table(int oid) {
         var known = analyzed.table(oid);
         var relation = catalog.relation(oid);
-        if (relation == null || SystemTables.isComputed(relation)) {
+        if (relation == null || SystemTableEstimates.isComputed(relation)) {
             return known;
         }
         double width = ROW_BYTES;
@@ -42,7 +42,7 @@ public final class SizedStatistics implements Statistics {
         double rows = bytes.applyAsLong(relation) / width;
         if (known == null) {
             // A plan outlives the first rows: a small table may be a large one soon.
-            return rows > Contents.DEFAULT_ROWS ? new Table(rows, List.of()) : null;
+            return rows > ColumnEstimates.DEFAULT_ROWS ? new Table(rows, List.of()) : null;
         }
         return rows > DOUBT * known.rows() ? new Table(rows, known.columns()) : known;
     }

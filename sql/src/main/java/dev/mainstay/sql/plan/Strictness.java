@@ -1,16 +1,18 @@
 package dev.mainstay.sql.plan;
 
-import dev.mainstay.sql.function.Procedures;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.PgArray;
 import java.util.List;
 
 /// Which tables a condition needs: it cannot be true, or an expression cannot have a value, where
 /// an outer join has put nulls in the place of one of their rows.
 final class Strictness {
 
-    private final Level level;
+    private final QueryLevel level;
 
-    Strictness(Level level) {
+    Strictness(QueryLevel level) {
         this.level = level;
     }
 
@@ -52,7 +54,9 @@ final class Strictness {
             case Expr.Var column -> column(column);
             case Expr.FunctionCall e -> isStrict(e.function()) ? any(e.arguments()) : 0;
             case Expr.OperatorCall e ->
-                    e.kind() == 'n' && isStrict(e.function()) ? any(e.arguments()) : 0;
+                    e.kind() == OperatorForm.PLAIN && isStrict(e.function())
+                            ? any(e.arguments())
+                            : 0;
             case Expr.ScalarArrayCall e ->
                     isStrict(e.function()) && isFilled(e.array()) ? withValue(e.scalar()) : 0;
             case Expr.Bool e -> {
@@ -76,7 +80,7 @@ final class Strictness {
         var computed = level.placeholder(column.entry());
         return computed == null
                 ? tables
-                : withValue(computed.expression()) | (Bits.isSingle(tables) ? tables : 0);
+                : withValue(computed.expression()) | (TableSets.isSingle(tables) ? tables : 0);
     }
 
     private long any(List<Expr> arguments) {
@@ -91,15 +95,14 @@ final class Strictness {
     private static boolean isFilled(Expr array) {
         return switch (array) {
             case Expr.Const known ->
-                    known.value() instanceof dev.mainstay.sql.type.PgArray value
-                            && value.elements().length > 0;
+                    known.value() instanceof PgArray value && value.elements().length > 0;
             case Expr.ArrayOf e -> !e.elements().isEmpty() && !e.isNested();
             default -> false;
         };
     }
 
     private static boolean isStrict(int function) {
-        var procedure = Procedures.of(function);
+        var procedure = BuiltInProcedures.of(function);
         return procedure != null && procedure.isStrict();
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,17 +46,17 @@ final class TablePaths {
             ready(table, filters);
             return;
         }
-        table.stored = Contents.rows(graph.level.planning.context, relation);
+        table.stored = ColumnEstimates.rows(graph.level.planning.context, relation);
         table.rows = Math.max(1, table.stored * selectivity.of(filters));
-        if (SystemTables.isComputed(relation)) {
+        if (SystemTableEstimates.isComputed(relation)) {
             computed(table, relation);
             return;
         }
         table.paths.add(whole(table));
-        var keys = new ArrayList<IndexKeys>();
+        var keys = new ArrayList<IndexExpressions>();
         for (var index : relation.indexes()) {
             if (index.isValid() && index.method().equals("btree")) {
-                var key = IndexKeys.of(table, relation, index);
+                var key = IndexExpressions.of(table, relation, index);
                 if (key.isUsable(table.filters)) {
                     keys.add(key);
                 }
@@ -71,7 +72,7 @@ final class TablePaths {
                 byOthers(table, key, handed, needs);
             }
         }
-        Dominance.prune(table.paths);
+        PathPruning.prune(table.paths);
     }
 
     /// A subquery, function or the like.
@@ -92,7 +93,7 @@ final class TablePaths {
                         input.width());
         var order = new ArrayList<Path.Order>();
         for (var key : step.order()) {
-            order.add(Orders.of(graph, key));
+            order.add(SortOrders.of(graph, key));
         }
         table.paths.add(new Path.Scan(table, null, List.of(), needs, cost, order));
     }
@@ -120,26 +121,26 @@ final class TablePaths {
         return new Path.Scan(table, use, handed, needs, cost, order);
     }
 
-    private void byFilters(BaseTable table, IndexKeys keys) {
+    private void byFilters(BaseTable table, IndexExpressions keys) {
         var use = new IndexMatcher(keys, table.filters).match();
         var order = keys.order(graph, use.equal().size());
-        boolean isUseful = Orders.isUseful(order, wanted);
+        boolean isUseful = SortOrders.isUseful(order, wanted);
         if (use.isBounded() || keys.index().predicate() != null || isUseful) {
             table.paths.add(by(table, use, List.of(), 0, isUseful ? order : List.of()));
         }
-        var backward = Orders.reversed(order);
-        if (Orders.isUseful(backward, wanted)) {
+        var backward = SortOrders.reversed(order);
+        if (SortOrders.isUseful(backward, wanted)) {
             table.paths.add(by(table, use.backward(), List.of(), 0, backward));
         }
     }
 
     /// `a = 1 OR b = 2` by two index scans.
-    private void byBranches(BaseTable table, List<IndexKeys> keys) {
+    private void byBranches(BaseTable table, List<IndexExpressions> keys) {
         int tried = 0;
         for (var filter : table.filters) {
             if (filter.expression instanceof Expr.Bool either
                     && either.kind() == Expr.BoolKind.OR
-                    && !Volatility.isVolatile(either)
+                    && !VolatilityCheck.isVolatile(either)
                     && tried++ < CONDITIONS_TRIED_MAX) {
                 var others = new ArrayList<>(table.filters);
                 others.remove(filter);
@@ -154,7 +155,10 @@ final class TablePaths {
 
     /// A later branch leaves out the rows of the earlier ones.
     private void exclusive(
-            BaseTable table, List<Expr> branches, List<Clause> others, List<IndexKeys> keys) {
+            BaseTable table,
+            List<Expr> branches,
+            List<Clause> others,
+            List<IndexExpressions> keys) {
         var parts = new ArrayList<Path>();
         var earlier = new ArrayList<Clause>();
         for (var branch : branches) {
@@ -173,9 +177,12 @@ final class TablePaths {
     /// Each branch gives all of its rows with their keys, by which duplicates are removed. Other
     /// conditions are checked once, after that, unless they are small enough to be repeated.
     private void overlapping(
-            BaseTable table, List<Expr> branches, List<Clause> others, List<IndexKeys> keys) {
+            BaseTable table,
+            List<Expr> branches,
+            List<Clause> others,
+            List<IndexExpressions> keys) {
         var columns = new LinkedHashSet<>(table.columns);
-        columns.add(RowLocks.key(table.entry));
+        columns.add(RowLockPlanner.key(table.entry));
         var keyed = List.copyOf(columns);
         var repeated =
                 others.stream().filter(TablePaths::isSmall).limit(CONDITIONS_TRIED_MAX).toList();
@@ -199,7 +206,7 @@ final class TablePaths {
     /// Whether it only compares columns, constants and parameters.
     private static boolean isSmall(Clause clause) {
         return clause.expression instanceof Expr.OperatorCall call
-                && !Volatility.isVolatile(call)
+                && !VolatilityCheck.isVolatile(call)
                 && call.arguments().stream()
                         .map(e -> e instanceof Expr.Relabel label ? label.argument() : e)
                         .allMatch(e ->
@@ -231,7 +238,10 @@ final class TablePaths {
 
     /// The cheapest way by an index, or null if none bounds the branch.
     private @Nullable Path branch(
-            BaseTable table, List<Expr> columns, List<Clause> filters, List<IndexKeys> keys) {
+            BaseTable table,
+            List<Expr> columns,
+            List<Clause> filters,
+            List<IndexExpressions> keys) {
         var own =
                 new BaseTable(
                         graph.level,
@@ -311,7 +321,7 @@ final class TablePaths {
                     continue;
                 }
                 for (var other : known.members) {
-                    if (!Bits.meet(other.tables(), table.bit)) {
+                    if (!TableSets.meet(other.tables(), table.bit)) {
                         var condition = known.equal(own, other);
                         long tables = own.tables() | other.tables();
                         found.add(new Clause(graph.level, condition, tables, 0, 0, known));
@@ -341,7 +351,7 @@ final class TablePaths {
         return sets;
     }
 
-    private void byOthers(BaseTable table, IndexKeys keys, List<Clause> handed, long needs) {
+    private void byOthers(BaseTable table, IndexExpressions keys, List<Clause> handed, long needs) {
         var given = given(table, handed, needs);
         var all = new ArrayList<>(table.filters);
         all.addAll(given);
@@ -360,8 +370,8 @@ final class TablePaths {
         var given = new ArrayList<Clause>();
         var sources = new HashSet<Object>();
         for (var clause : handed) {
-            if (Bits.contains(needs | table.bit, clause.seen)
-                    && !Bits.meet(clause.nullable, needs)
+            if (TableSets.contains(needs | table.bit, clause.seen)
+                    && !TableSets.meet(clause.nullable, needs)
                     && (clause.source == null || sources.add(clause.source))) {
                 given.add(clause);
             }
@@ -377,8 +387,8 @@ final class TablePaths {
             var given = given(table, handed, needs);
             long used = 0;
             for (var clause : given) {
-                var pin = Pins.pin(table, relation, clause);
-                if (pin != null && SystemTables.isPinnable(relation, pin.attribute())) {
+                var pin = SystemScanKeys.pin(table, relation, clause);
+                if (pin != null && SystemTableEstimates.isPinnable(relation, pin.attribute())) {
                     used |= clause.seen & ~table.bit;
                 }
             }
@@ -393,8 +403,8 @@ final class TablePaths {
         all.addAll(given);
         double part = 1;
         for (var clause : all) {
-            var pin = Pins.pin(table, relation, clause);
-            if (pin != null && SystemTables.isPinnable(relation, pin.attribute())) {
+            var pin = SystemScanKeys.pin(table, relation, clause);
+            if (pin != null && SystemTableEstimates.isPinnable(relation, pin.attribute())) {
                 part = Math.min(part, selectivity.of(clause.expression));
             }
         }

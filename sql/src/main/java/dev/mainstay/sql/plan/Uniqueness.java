@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
@@ -41,7 +42,7 @@ final class Uniqueness {
         }
         for (var clause : table.filters) {
             if (clause.expression instanceof Expr.OperatorCall call
-                    && call.kind() == 'n'
+                    && call.kind() == OperatorForm.PLAIN
                     && call.arguments().size() == 2
                     && OperatorFamilies.equalityFamily(call.operator()) != 0
                     && ((isColumn(table, attribute, call.arguments().getFirst())

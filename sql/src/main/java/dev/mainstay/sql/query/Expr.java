@@ -1,7 +1,7 @@
 package dev.mainstay.sql.query;
 
-import dev.mainstay.sql.type.Likeness;
 import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.ValueIdentity;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ public sealed interface Expr {
                     && type == c.type
                     && typmod == c.typmod
                     && location == c.location
-                    && Likeness.isSame(value, c.value);
+                    && ValueIdentity.isSame(value, c.value);
         }
 
         @Override
@@ -93,11 +93,16 @@ public sealed interface Expr {
     /// An operator: one argument for a prefix one, else two. `kind` n ordinary, d IS DISTINCT FROM,
     /// i NULLIF: those take the equality operator.
     record OperatorCall(
-            char kind, int operator, int function, int type, List<Expr> arguments, int location)
+            OperatorForm kind,
+            int operator,
+            int function,
+            int type,
+            List<Expr> arguments,
+            int location)
             implements Expr {
         @Override
         public int typmod() {
-            return kind == 'i' ? arguments.getFirst().typmod() : -1;
+            return kind == OperatorForm.NULLIF ? arguments.getFirst().typmod() : -1;
         }
     }
 
@@ -272,7 +277,8 @@ public sealed interface Expr {
 
     /// `(a, b) < (c, d)`: an operator a column; `kind` l <, m <=, g >=, h >; = and <> become
     /// [Bool].
-    record RowCompare(char kind, List<Integer> operators, List<Expr> left, List<Expr> right)
+    record RowCompare(
+            RowCompareKind kind, List<Integer> operators, List<Expr> left, List<Expr> right)
             implements Expr {
         @Override
         public int type() {

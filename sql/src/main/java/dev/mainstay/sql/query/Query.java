@@ -1,5 +1,10 @@
 package dev.mainstay.sql.query;
 
+import dev.mainstay.sql.kind.FrameBound;
+import dev.mainstay.sql.kind.FrameExclusion;
+import dev.mainstay.sql.kind.FrameMode;
+import dev.mainstay.sql.kind.LockStrength;
+import dev.mainstay.sql.kind.LockWaitPolicy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -104,9 +109,6 @@ public final class Query {
     /// WHEN … THEN of MERGE, in their order. FROM joins the source with the written table.
     public List<MergeAction> mergeActions = new ArrayList<>();
 
-    /// s: OVERRIDING SYSTEM VALUE, u: USER VALUE, else 0.
-    public char overriding;
-
     /// @param group what clauses call it, or 0
     /// @param attribute the column that INSERT or UPDATE writes, or 0
     /// @param sourceTable,sourceColumn where a plain column comes from, for RowDescription, or 0
@@ -167,9 +169,7 @@ public final class Query {
             boolean isRecursive,
             @Nullable Boolean isMaterialized) {}
 
-    /// Frame bounds: u unbounded preceding, p offset preceding, c current row, f offset following,
-    /// v unbounded following. `mode` r rows, g groups, v values (RANGE). `exclusion` n none, c
-    /// current row, g group, t ties.
+    /// A window with its frame.
     ///
     /// @param base the window that this one was said to build on; its clauses are here too
     /// @param isBetween the frame was written with both of its ends
@@ -177,27 +177,27 @@ public final class Query {
             @Nullable String name,
             List<GroupClause> partitionBy,
             List<GroupClause> orderBy,
-            char mode,
-            char start,
+            FrameMode mode,
+            FrameBound start,
             @Nullable Expr startOffset,
-            char end,
+            FrameBound end,
             @Nullable Expr endOffset,
-            char exclusion,
+            FrameExclusion exclusion,
             boolean hasFrame,
             @Nullable String base,
             boolean isBetween) {}
 
-    /// FOR UPDATE and its like. `strength` u update, n no key update, s share, k key share;
-    /// `waiting` b block, n nowait, s skip locked.
-    public record RowMark(int entry, char strength, char waiting, boolean isPushedDown) {}
+    /// FOR UPDATE and its like.
+    public record RowMark(
+            int entry, LockStrength strength, LockWaitPolicy waiting, boolean isPushedDown) {}
 
     public sealed interface SetOperation {
 
         record Leaf(int entry) implements SetOperation {}
 
-        /// `kind` u union, i intersect, e except. `groups` say how rows are compared, one a column.
+        /// `groups` say how rows are compared, one a column.
         record Node(
-                char kind,
+                SetOperator kind,
                 boolean isAll,
                 SetOperation left,
                 SetOperation right,

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.routine;
 
 /// An expression and where its value goes.
-record Assignment(Target target, Formula formula) {
+record Assignment(AssignmentTarget target, RoutineExpression formula) {
 
     void run(Frame frame) {
         if (target.isInside()) {

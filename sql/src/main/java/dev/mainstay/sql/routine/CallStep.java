@@ -3,23 +3,25 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// CALL in code: variables in the places of OUT parameters take what the procedure gives.
-final class CallStep extends Step {
+final class CallStep extends RoutineStep {
 
-    private final Query query;
+    private final RoutineQuery query;
     private final String procedure;
 
     private final List<Argument> arguments;
 
     /// @param name empty if it is given by its place
     /// @param variable that it is, or null
-    record Argument(String name, @Nullable Target variable) {}
+    record Argument(String name, @Nullable AssignmentTarget variable) {}
 
-    CallStep(Query query, String procedure, List<Argument> arguments, int line) {
+    CallStep(RoutineQuery query, String procedure, List<Argument> arguments, int line) {
         super(line);
         this.query = query;
         this.procedure = procedure;
@@ -32,13 +34,13 @@ final class CallStep extends Step {
     }
 
     @Override
-    Flow run(Frame frame) {
+    ControlFlow run(Frame frame) {
         var answer = query.run(frame, false);
         try (var rows = answer.rows()) {
             var row = rows.next();
             var columns = answer.columns();
             if (columns == null || row == null) {
-                return Flow.NEXT;
+                return ControlFlow.NEXT;
             }
             var targets = targets(frame, columns.size());
             for (int i = 0; i < targets.size(); i++) {
@@ -47,12 +49,12 @@ final class CallStep extends Step {
         } catch (SqlException e) {
             throw query.explain(e);
         }
-        return Flow.NEXT;
+        return ControlFlow.NEXT;
     }
 
-    private List<Target> targets(Frame frame, int outputs) {
+    private List<AssignmentTarget> targets(Frame frame, int outputs) {
         for (var routine : frame.catalog().routines(procedure)) {
-            var targets = routine.kind() == 'p' ? targets(routine) : null;
+            var targets = routine.kind() == RoutineKind.PROCEDURE ? targets(routine) : null;
             if (targets != null && targets.size() == outputs) {
                 return targets;
             }
@@ -61,7 +63,7 @@ final class CallStep extends Step {
     }
 
     /// Null if the procedure does not take these arguments.
-    private @Nullable List<Target> targets(Routine routine) {
+    private @Nullable List<AssignmentTarget> targets(Routine routine) {
         var parameters = routine.parameters();
         int found = 0;
         for (int i = 0; i < parameters.size(); i++) {
@@ -70,11 +72,11 @@ final class CallStep extends Step {
         if (found != arguments.size()) {
             return null;
         }
-        var targets = new ArrayList<Target>();
+        var targets = new ArrayList<AssignmentTarget>();
         for (int i = 0; i < parameters.size(); i++) {
             var parameter = parameters.get(i);
             var argument = argument(i, parameter.name());
-            if (parameter.mode() == 'o' || parameter.mode() == 'b') {
+            if (parameter.mode() == ParameterMode.OUT || parameter.mode() == ParameterMode.INOUT) {
                 if (argument == null || argument.variable == null) {
                     throw new SqlException(
                             SqlState.SYNTAX_ERROR,

@@ -21,7 +21,7 @@ final class CompileErrors {
         if (at >= 0) {
             return error.placedAt(at + position, source);
         }
-        return Contexts.add(
+        return ErrorContext.add(
                 error.placedAt(0, null),
                 "compilation of PL/pgSQL function \"%s\" near line %d"
                         .formatted(name, Math.max(1, line)));

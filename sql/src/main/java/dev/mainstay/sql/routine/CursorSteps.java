@@ -3,7 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.ast.SessionStmt.FetchDirection;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.routine.Host.Given;
+import dev.mainstay.sql.routine.RoutineHost.Given;
 import org.jspecify.annotations.Nullable;
 
 /// OPEN, FETCH, MOVE and CLOSE.
@@ -12,29 +12,33 @@ final class CursorSteps {
     private CursorSteps() {}
 
     /// @param arguments of a cursor that is declared with its query
-    static void open(Frame frame, Slot variable, Cursor.Bound bound, Cursor.Arguments arguments) {
+    static void open(
+            Frame frame,
+            VariableSlot variable,
+            RoutineCursors.Bound bound,
+            RoutineCursors.Arguments arguments) {
         arguments.set(frame);
         var given =
                 new Given(
                         frame.code.parameterTypes(),
-                        new Shapes(bound.names(), frame.values, false),
+                        new RecordShapes(bound.names(), frame.values, false),
                         frame.values);
-        Cursor.open(frame, variable, bound.query(), given, bound.isScroll());
+        RoutineCursors.open(frame, variable, bound.query(), given, bound.isScroll());
     }
 
-    static final class Open extends Step {
+    static final class Open extends RoutineStep {
 
-        private final Slot variable;
-        private final Cursor.@Nullable Bound bound;
-        private final Cursor.Arguments arguments;
-        private final Query.@Nullable Computed computed;
+        private final VariableSlot variable;
+        private final RoutineCursors.@Nullable Bound bound;
+        private final RoutineCursors.Arguments arguments;
+        private final RoutineQuery.@Nullable Computed computed;
         private final @Nullable Boolean isScroll;
 
         Open(
-                Slot variable,
-                Cursor.@Nullable Bound bound,
-                Cursor.Arguments arguments,
-                Query.@Nullable Computed computed,
+                VariableSlot variable,
+                RoutineCursors.@Nullable Bound bound,
+                RoutineCursors.Arguments arguments,
+                RoutineQuery.@Nullable Computed computed,
                 @Nullable Boolean isScroll,
                 int line) {
             super(line);
@@ -51,32 +55,32 @@ final class CursorSteps {
         }
 
         @Override
-        Flow run(Frame frame) {
+        ControlFlow run(Frame frame) {
             if (bound != null) {
                 open(frame, variable, bound, arguments);
             } else if (computed != null) {
                 var text = computed.text(frame);
-                Cursor.open(frame, variable, text, computed.given(frame), isScroll);
+                RoutineCursors.open(frame, variable, text, computed.given(frame), isScroll);
             }
-            return Flow.NEXT;
+            return ControlFlow.NEXT;
         }
     }
 
-    static final class Fetch extends Step {
+    static final class Fetch extends RoutineStep {
 
-        private final Slot variable;
+        private final VariableSlot variable;
         private final FetchDirection direction;
-        private final Formula count;
-        private final @Nullable Into into;
-        private final Slot found;
+        private final RoutineExpression count;
+        private final @Nullable IntoTargets into;
+        private final VariableSlot found;
 
         /// @param into null for MOVE
         Fetch(
-                Slot variable,
+                VariableSlot variable,
                 FetchDirection direction,
-                Formula count,
-                @Nullable Into into,
-                Slot found,
+                RoutineExpression count,
+                @Nullable IntoTargets into,
+                VariableSlot found,
                 int line) {
             super(line);
             this.variable = variable;
@@ -92,14 +96,14 @@ final class CursorSteps {
         }
 
         @Override
-        Flow run(Frame frame) {
+        ControlFlow run(Frame frame) {
             if (!(count.value(frame) instanceof Integer wanted)) {
                 throw new SqlException(
                         SqlState.NULL_VALUE_NOT_ALLOWED,
                         "relative or absolute cursor position is null");
             }
-            var name = Cursor.name(frame, variable);
-            var answer = Cursor.fetch(frame, name, direction, wanted);
+            var name = RoutineCursors.name(frame, variable);
+            var answer = RoutineCursors.fetch(frame, name, direction, wanted);
             long rows = 0;
             try (var source = answer.rows()) {
                 var columns = answer.columns();
@@ -113,15 +117,15 @@ final class CursorSteps {
             }
             frame.rowCount = rows;
             frame.set(found, rows > 0);
-            return Flow.NEXT;
+            return ControlFlow.NEXT;
         }
     }
 
-    static final class Close extends Step {
+    static final class Close extends RoutineStep {
 
-        private final Slot variable;
+        private final VariableSlot variable;
 
-        Close(Slot variable, int line) {
+        Close(VariableSlot variable, int line) {
             super(line);
             this.variable = variable;
         }
@@ -132,29 +136,29 @@ final class CursorSteps {
         }
 
         @Override
-        Flow run(Frame frame) {
-            Cursor.close(frame, Cursor.name(frame, variable));
-            return Flow.NEXT;
+        ControlFlow run(Frame frame) {
+            RoutineCursors.close(frame, RoutineCursors.name(frame, variable));
+            return ControlFlow.NEXT;
         }
     }
 
     /// FOR over a cursor that is declared with its query.
     static final class Each extends Loop {
 
-        private final Into into;
-        private final Slot variable;
-        private final Cursor.Bound bound;
-        private final Cursor.Arguments arguments;
-        private final Slot found;
+        private final IntoTargets into;
+        private final VariableSlot variable;
+        private final RoutineCursors.Bound bound;
+        private final RoutineCursors.Arguments arguments;
+        private final VariableSlot found;
 
         Each(
                 @Nullable String label,
-                Into into,
-                Slot variable,
-                Cursor.Bound bound,
-                Cursor.Arguments arguments,
-                Slot found,
-                Step steps,
+                IntoTargets into,
+                VariableSlot variable,
+                RoutineCursors.Bound bound,
+                RoutineCursors.Arguments arguments,
+                VariableSlot found,
+                RoutineStep steps,
                 int line) {
             super(label, steps, line);
             this.into = into;
@@ -170,13 +174,13 @@ final class CursorSteps {
         }
 
         @Override
-        Flow run(Frame frame) {
+        ControlFlow run(Frame frame) {
             open(frame, variable, bound, arguments);
-            var name = Cursor.name(frame, variable);
+            var name = RoutineCursors.name(frame, variable);
             boolean hasRun = false;
-            Flow flow = null;
+            ControlFlow flow = null;
             while (flow == null) {
-                var answer = Cursor.fetch(frame, name, FetchDirection.FORWARD, 1);
+                var answer = RoutineCursors.fetch(frame, name, FetchDirection.FORWARD, 1);
                 var columns = answer.columns();
                 @Nullable Object @Nullable [] row;
                 try (var rows = answer.rows()) {
@@ -189,11 +193,11 @@ final class CursorSteps {
                 flow = round(frame);
                 hasRun = true;
             }
-            Cursor.close(frame, name);
-            if (flow != Flow.RETURN) {
+            RoutineCursors.close(frame, name);
+            if (flow != ControlFlow.RETURN) {
                 frame.set(found, hasRun);
             }
-            return flow == null ? Flow.NEXT : flow;
+            return flow == null ? ControlFlow.NEXT : flow;
         }
     }
 }

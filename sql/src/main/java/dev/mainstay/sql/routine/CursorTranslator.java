@@ -11,25 +11,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The part of [Translator] that knows cursors.
+/// The part of [PlpgsqlTranslator] that knows cursors.
 final class CursorTranslator {
 
-    private final Scopes scopes;
-    private final Slot found;
+    private final VariableAllocator scopes;
+    private final VariableSlot found;
 
     /// Cursors that have their query, by their variables' numbers.
-    private final Map<Integer, Cursor.Bound> bound = new HashMap<>();
+    private final Map<Integer, RoutineCursors.Bound> bound = new HashMap<>();
 
-    CursorTranslator(Scopes scopes, Slot found) {
+    CursorTranslator(VariableAllocator scopes, VariableSlot found) {
         this.scopes = scopes;
         this.found = found;
     }
 
     /// A declared cursor is a variable that holds its own name.
-    BlockRun.Variable declare(Declaration declaration, BlockStep.Cursor cursor, Names names) {
+    BlockExecution.Variable declare(
+            Declaration declaration, BlockStep.Cursor cursor, VariableScope names) {
         var name = declaration.name();
-        var inner = new Names(names, name);
-        var parameters = new ArrayList<Slot>();
+        var inner = new VariableScope(names, name);
+        var parameters = new ArrayList<VariableSlot>();
         for (var parameter : cursor.parameters()) {
             var type = parameter.type();
             if (type != null) {
@@ -45,17 +46,19 @@ final class CursorTranslator {
             }
         }
         var slot = scopes.slot(names, name, Oids.REFCURSOR);
-        Query.Written.of(cursor.query(), inner);
+        RoutineQuery.Written.of(cursor.query(), inner);
         bound.put(
                 slot.number(),
-                new Cursor.Bound(parameters, cursor.query(), inner, cursor.isScroll()));
+                new RoutineCursors.Bound(parameters, cursor.query(), inner, cursor.isScroll()));
         var text = "'" + name.replace("'", "''") + "'";
-        return new BlockRun.Variable(
-                slot, scopes.assignment(Target.of(slot, names), text, names), declaration.line());
+        return new BlockExecution.Variable(
+                slot,
+                scopes.assignment(AssignmentTarget.of(slot, names), text, names),
+                declaration.line());
     }
 
-    private static Slot variable(String name, Names names) {
-        var slot = Target.of(name, names).slot();
+    private static VariableSlot variable(String name, VariableScope names) {
+        var slot = AssignmentTarget.of(name, names).slot();
         if (slot.type() != Oids.REFCURSOR) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,
@@ -64,7 +67,7 @@ final class CursorTranslator {
         return slot;
     }
 
-    Step step(BlockStep step, Names names) {
+    RoutineStep step(BlockStep step, VariableScope names) {
         int line = step.line();
         return switch (step) {
             case BlockStep.Open open -> open(open, names);
@@ -75,9 +78,10 @@ final class CursorTranslator {
                             scopes.formula(count, names, Oids.INT4),
                             into == null
                                     ? null
-                                    : new Into(
+                                    : new IntoTargets(
                                             into.targets().stream()
-                                                    .map(target -> Target.of(target, names))
+                                                    .map(target ->
+                                                            AssignmentTarget.of(target, names))
                                                     .toList(),
                                             false),
                             found,
@@ -88,23 +92,23 @@ final class CursorTranslator {
         };
     }
 
-    private Step open(BlockStep.Open open, Names names) {
+    private RoutineStep open(BlockStep.Open open, VariableScope names) {
         var slot = variable(open.cursor(), names);
         var query = open.query();
         var dynamic = open.dynamic();
         if (query != null) {
-            Query.Written.of(query, names);
+            RoutineQuery.Written.of(query, names);
             return new CursorSteps.Open(
                     slot,
-                    new Cursor.Bound(List.of(), query, names, open.isScroll()),
-                    new Cursor.Arguments(List.of()),
+                    new RoutineCursors.Bound(List.of(), query, names, open.isScroll()),
+                    new RoutineCursors.Arguments(List.of()),
                     null,
                     null,
                     open.line());
         }
         if (dynamic != null) {
             var computed =
-                    new Query.Computed(
+                    new RoutineQuery.Computed(
                             scopes.formula(dynamic.text(), names, Oids.TEXT),
                             dynamic.arguments().stream()
                                     .map(text -> scopes.formula(text, names))
@@ -112,7 +116,7 @@ final class CursorTranslator {
             return new CursorSteps.Open(
                     slot,
                     null,
-                    new Cursor.Arguments(List.of()),
+                    new RoutineCursors.Arguments(List.of()),
                     computed,
                     open.isScroll(),
                     open.line());
@@ -127,7 +131,7 @@ final class CursorTranslator {
                 open.line());
     }
 
-    private Cursor.Bound bound(Slot slot) {
+    private RoutineCursors.Bound bound(VariableSlot slot) {
         var known = bound.get(slot.number());
         if (known == null) {
             throw new SqlException(
@@ -136,8 +140,11 @@ final class CursorTranslator {
         return known;
     }
 
-    private Cursor.Arguments arguments(
-            Slot cursor, Cursor.Bound bound, List<Option> written, Names names) {
+    private RoutineCursors.Arguments arguments(
+            VariableSlot cursor,
+            RoutineCursors.Bound bound,
+            List<Option> written,
+            VariableScope names) {
         var parameters = bound.parameters();
         if (written.size() != parameters.size()) {
             throw new SqlException(
@@ -157,12 +164,14 @@ final class CursorTranslator {
         for (int i = 0; i < written.size(); i++) {
             var argument = written.get(i);
             var slot = parameter(cursor, parameters, argument.name(), i);
-            assignments.add(scopes.assignment(Target.of(slot, names), argument.value(), names));
+            assignments.add(
+                    scopes.assignment(AssignmentTarget.of(slot, names), argument.value(), names));
         }
-        return new Cursor.Arguments(assignments);
+        return new RoutineCursors.Arguments(assignments);
     }
 
-    private static Slot parameter(Slot cursor, List<Slot> parameters, String name, int place) {
+    private static VariableSlot parameter(
+            VariableSlot cursor, List<VariableSlot> parameters, String name, int place) {
         if (name.isEmpty()) {
             return parameters.get(place);
         }
@@ -176,7 +185,8 @@ final class CursorTranslator {
                 "cursor \"%s\" has no argument named \"%s\"".formatted(cursor.name(), name));
     }
 
-    Step each(BlockStep.EachOfCursor each, Slot row, Step body, Names names) {
+    RoutineStep each(
+            BlockStep.EachOfCursor each, VariableSlot row, RoutineStep body, VariableScope names) {
         var slot = variable(each.cursor(), names);
         var known = bound.get(slot.number());
         if (known == null) {
@@ -185,7 +195,7 @@ final class CursorTranslator {
         }
         return new CursorSteps.Each(
                 each.label(),
-                new Into(List.of(Target.of(row, names)), false),
+                new IntoTargets(List.of(AssignmentTarget.of(row, names)), false),
                 slot,
                 known,
                 arguments(slot, known, each.arguments(), names),

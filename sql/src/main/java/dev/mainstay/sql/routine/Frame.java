@@ -1,5 +1,6 @@
 package dev.mainstay.sql.routine;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
 import dev.mainstay.sql.catalog.CatalogView;
@@ -7,8 +8,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.function.catalog.AccessControl;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
@@ -21,10 +21,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// One run of some code: the values of its variables, and where it stands.
-final class Frame implements AutoCloseable, Calls.Place {
+final class Frame implements AutoCloseable, CallStack.Place {
 
-    final Host host;
-    final Code code;
+    final RoutineHost host;
+    final CompiledRoutine code;
     final @Nullable Object[] values;
 
     /// What formulas have compiled for this run, by their numbers.
@@ -36,13 +36,13 @@ final class Frame implements AutoCloseable, Calls.Place {
     /// The error that a handler around the present step looks at.
     @Nullable SqlException handled;
 
-    Results results;
+    RoutineResults results;
 
     /// How many rows the last statement has touched.
     long rowCount;
 
     /// Where it stands; null if `line` and `place` say it. Line 0 is none.
-    private @Nullable Step step;
+    private @Nullable RoutineStep step;
 
     private int line;
     private String place = "";
@@ -58,7 +58,7 @@ final class Frame implements AutoCloseable, Calls.Place {
     /// A compiled conversion of what is in `cell`.
     private record Converter(@Nullable Object[] cell, Evaluator evaluator, Execution execution) {}
 
-    Frame(Host host, Code code, Results results) {
+    Frame(RoutineHost host, CompiledRoutine code, RoutineResults results) {
         this.host = host;
         this.code = code;
         this.results = results;
@@ -68,7 +68,7 @@ final class Frame implements AutoCloseable, Calls.Place {
     }
 
     /// Makes it ready for another run.
-    void begin(Results next) {
+    void begin(RoutineResults next) {
         results = next;
         Arrays.fill(values, null);
         label = null;
@@ -82,7 +82,7 @@ final class Frame implements AutoCloseable, Calls.Place {
     }
 
     /// Says where it stands, for errors.
-    void at(Step present) {
+    void at(RoutineStep present) {
         step = present;
         asked = null;
     }
@@ -124,12 +124,12 @@ final class Frame implements AutoCloseable, Calls.Place {
         return known;
     }
 
-    @Nullable Object get(Slot slot) {
+    @Nullable Object get(VariableSlot slot) {
         return values[slot.number() - 1];
     }
 
     /// Stores a value that fits already.
-    void set(Slot slot, @Nullable Object value) {
+    void set(VariableSlot slot, @Nullable Object value) {
         if (value == null && slot.isNotNull()) {
             throw new SqlException(
                     SqlState.NULL_VALUE_NOT_ALLOWED,
@@ -140,7 +140,7 @@ final class Frame implements AutoCloseable, Calls.Place {
     }
 
     /// Stores a value of some other type.
-    void set(Slot slot, @Nullable Object value, int type) {
+    void set(VariableSlot slot, @Nullable Object value, int type) {
         set(slot, fit(value, type, slot.type(), slot.typmod()));
     }
 
@@ -173,7 +173,7 @@ final class Frame implements AutoCloseable, Calls.Place {
         @Nullable Object[] cell = new @Nullable Object[1];
         var running = host.execution(cell);
         running.varyArguments();
-        return new Converter(cell, Expressions.compile(expression, running), running);
+        return new Converter(cell, Evaluators.compile(expression, running), running);
     }
 
     /// A row as a value of `type`, whose fields are `wanted`. Every row that code puts into a
@@ -209,7 +209,7 @@ final class Frame implements AutoCloseable, Calls.Place {
         return fields;
     }
 
-    Analyzer analyzer(@Nullable Shapes shapes) {
+    Analyzer analyzer(@Nullable RecordShapes shapes) {
         return new Analyzer(
                 new AnalyzerContext(catalog(), host.env().formats(), code.parameterTypes(), shapes)
                         .withSchemas(schema ->
@@ -225,7 +225,7 @@ final class Frame implements AutoCloseable, Calls.Place {
     }
 
     Evaluator compile(Expr expression) {
-        return Expressions.compile(expression, execution());
+        return Evaluators.compile(expression, execution());
     }
 
     PgType type(int oid) {

@@ -3,19 +3,19 @@ package dev.mainstay.sql.routine;
 import org.jspecify.annotations.Nullable;
 
 /// What all loops have: a label and steps.
-abstract class Loop extends Step {
+abstract class Loop extends RoutineStep {
 
     private final @Nullable String label;
-    private final Step steps;
+    private final RoutineStep steps;
 
-    Loop(@Nullable String label, Step steps, int line) {
+    Loop(@Nullable String label, RoutineStep steps, int line) {
         super(line);
         this.label = label;
         this.steps = steps;
     }
 
     /// One round; null if the loop goes on, else how the code goes on behind it.
-    final @Nullable Flow round(Frame frame) {
+    final @Nullable ControlFlow round(Frame frame) {
         frame.host.env().checkCancelled();
         var flow = steps.run(frame);
         frame.at(this);
@@ -34,17 +34,21 @@ abstract class Loop extends Step {
         };
     }
 
-    private static Flow ended(Frame frame) {
+    private static ControlFlow ended(Frame frame) {
         frame.label = null;
-        return Flow.NEXT;
+        return ControlFlow.NEXT;
     }
 
     /// LOOP and WHILE.
     static final class While extends Loop {
 
-        private final @Nullable Formula condition;
+        private final @Nullable RoutineExpression condition;
 
-        While(@Nullable String label, @Nullable Formula condition, Step steps, int line) {
+        While(
+                @Nullable String label,
+                @Nullable RoutineExpression condition,
+                RoutineStep steps,
+                int line) {
             super(label, steps, line);
             this.condition = condition;
         }
@@ -55,25 +59,29 @@ abstract class Loop extends Step {
         }
 
         @Override
-        Flow run(Frame frame) {
+        ControlFlow run(Frame frame) {
             while (condition == null || condition.isTrue(frame)) {
                 var flow = round(frame);
                 if (flow != null) {
                     return flow;
                 }
             }
-            return Flow.NEXT;
+            return ControlFlow.NEXT;
         }
     }
 
     /// EXIT and CONTINUE.
-    static final class Leave extends Step {
+    static final class Leave extends RoutineStep {
 
         private final boolean isNext;
         private final @Nullable String label;
-        private final @Nullable Formula condition;
+        private final @Nullable RoutineExpression condition;
 
-        Leave(boolean isNext, @Nullable String label, @Nullable Formula condition, int line) {
+        Leave(
+                boolean isNext,
+                @Nullable String label,
+                @Nullable RoutineExpression condition,
+                int line) {
             super(line);
             this.isNext = isNext;
             this.label = label;
@@ -86,12 +94,12 @@ abstract class Loop extends Step {
         }
 
         @Override
-        Flow run(Frame frame) {
+        ControlFlow run(Frame frame) {
             if (condition != null && !condition.isTrue(frame)) {
-                return Flow.NEXT;
+                return ControlFlow.NEXT;
             }
             frame.label = label;
-            return isNext ? Flow.CONTINUE : Flow.EXIT;
+            return isNext ? ControlFlow.CONTINUE : ControlFlow.EXIT;
         }
     }
 }

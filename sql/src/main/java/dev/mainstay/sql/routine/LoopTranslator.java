@@ -6,37 +6,38 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// The part of [Translator] that knows loops, and what leaves them.
+/// The part of [PlpgsqlTranslator] that knows loops, and what leaves them.
 final class LoopTranslator {
 
-    private final Scopes scopes;
-    private final Slot found;
-    private final Translator translator;
+    private final VariableAllocator scopes;
+    private final VariableSlot found;
+    private final PlpgsqlTranslator translator;
 
-    LoopTranslator(Scopes scopes, Slot found, Translator translator) {
+    LoopTranslator(VariableAllocator scopes, VariableSlot found, PlpgsqlTranslator translator) {
         this.scopes = scopes;
         this.found = found;
         this.translator = translator;
     }
 
-    Step step(BlockStep step, Names outer) {
+    RoutineStep step(BlockStep step, VariableScope outer) {
         int line = step.line();
         return switch (step) {
             case BlockStep.Loop(var label, var condition, var steps, _) ->
                     new Loop.While(
                             label,
                             condition == null ? null : scopes.formula(condition, outer, Oids.BOOL),
-                            translator.body(steps, Names.ofLoop(outer, label), line),
+                            translator.body(steps, VariableScope.ofLoop(outer, label), line),
                             line);
             case BlockStep.Count count -> count(count, outer);
             case BlockStep.Each(var label, var targets, var query, var dynamic, var steps, _) -> {
-                var written = targets.stream().map(text -> Target.of(text, outer)).toList();
-                yield new Each(
+                var written =
+                        targets.stream().map(text -> AssignmentTarget.of(text, outer)).toList();
+                yield new QueryLoop(
                         label,
-                        new Into(written, false),
+                        new IntoTargets(written, false),
                         translator.loopQuery(query, dynamic, outer),
                         found,
-                        translator.body(steps, Names.ofLoop(outer, label), line),
+                        translator.body(steps, VariableScope.ofLoop(outer, label), line),
                         line);
             }
             case BlockStep.Elements elements -> elements(elements, outer);
@@ -52,11 +53,11 @@ final class LoopTranslator {
         };
     }
 
-    private Step count(BlockStep.Count count, Names outer) {
-        var names = Names.ofLoop(outer, count.label());
+    private RoutineStep count(BlockStep.Count count, VariableScope outer) {
+        var names = VariableScope.ofLoop(outer, count.label());
         var variable = scopes.slot(names, count.variable(), Oids.INT4);
         var by = count.step();
-        return new Count(
+        return new IntegerLoop(
                 count.label(),
                 variable,
                 count.isReverse(),
@@ -68,19 +69,21 @@ final class LoopTranslator {
                 count.line());
     }
 
-    private Step elements(BlockStep.Elements elements, Names outer) {
-        return new Elements(
+    private RoutineStep elements(BlockStep.Elements elements, VariableScope outer) {
+        return new ArrayLoop(
                 elements.label(),
-                elements.targets().stream().map(text -> Target.of(text, outer)).toList(),
+                elements.targets().stream().map(text -> AssignmentTarget.of(text, outer)).toList(),
                 elements.slice(),
                 scopes.formula(elements.array(), outer),
                 found,
                 translator.body(
-                        elements.steps(), Names.ofLoop(outer, elements.label()), elements.line()),
+                        elements.steps(),
+                        VariableScope.ofLoop(outer, elements.label()),
+                        elements.line()),
                 elements.line());
     }
 
-    private static void check(boolean isNext, @Nullable String label, Names names) {
+    private static void check(boolean isNext, @Nullable String label, VariableScope names) {
         if (label == null) {
             if (!names.isInLoop()) {
                 throw new SqlException(

@@ -3,6 +3,7 @@ package dev.mainstay.sql.routine;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
@@ -25,11 +26,13 @@ final class RowTypes {
     /// The fields of a composite type, or null if it is none.
     static @Nullable NamedTypes of(CatalogView catalog, int oid) {
         var type = catalog.type(oid);
-        while (type != null && type.kind() == 'd') {
+        while (type != null && type.kind() == TypeKind.DOMAIN) {
             type = catalog.type(type.base());
         }
         var relation =
-                type == null || type.kind() != 'c' ? null : catalog.relation(type.relation());
+                type == null || type.kind() != TypeKind.COMPOSITE
+                        ? null
+                        : catalog.relation(type.relation());
         if (relation == null) {
             return null;
         }
@@ -62,14 +65,16 @@ final class RowTypes {
     /// The type below all domains.
     static int base(CatalogView catalog, int oid) {
         var type = catalog.type(oid);
-        return type != null && type.kind() == 'd' ? base(catalog, type.base()) : oid;
+        return type != null && type.kind() == TypeKind.DOMAIN ? base(catalog, type.base()) : oid;
     }
 
     /// The type modifier that a field of this row is declared with, or -1.
     static int typmod(CatalogView catalog, PgRecord row, int place) {
         var type = catalog.type(row.typeOid());
         var relation =
-                type == null || type.kind() != 'c' ? null : catalog.relation(type.relation());
+                type == null || type.kind() != TypeKind.COMPOSITE
+                        ? null
+                        : catalog.relation(type.relation());
         return relation != null ? relation.column(place + 1).typmod() : knownTypmod(row, place);
     }
 

@@ -4,10 +4,10 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.catalog.Routine;
-import dev.mainstay.sql.deparse.ObjectNames;
+import dev.mainstay.sql.deparse.ObjectNameText;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.execute.Memory;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -42,7 +42,7 @@ record Signature(
         return new Signature(routine, types, Oids.TRIGGER, null, List.copyOf(tables));
     }
 
-    static Signature of(Routine routine, Call call) {
+    static Signature of(Routine routine, CallSite call) {
         var types = new ArrayList<Integer>(routine.parameters().size());
         int input = 0;
         for (var parameter : routine.parameters()) {
@@ -91,15 +91,15 @@ record Signature(
     List<Integer> outputs() {
         var outputs = new ArrayList<Integer>();
         for (int i = 0; i < routine.parameters().size(); i++) {
-            if ("obt".indexOf(routine.parameters().get(i).mode()) >= 0) {
+            if (routine.parameters().get(i).mode().isOutput()) {
                 outputs.add(i);
             }
         }
         return outputs;
     }
 
-    Results results(CatalogView catalog, Memory memory) {
-        return new Results(
+    RoutineResults results(CatalogView catalog, StatementMemory memory) {
+        return new RoutineResults(
                 routine.returnsSet(), RowTypes.type(catalog, result), row(catalog), memory);
     }
 
@@ -123,7 +123,7 @@ record Signature(
 
     /// As errors name it: `add(integer,integer)`.
     String name(CatalogView catalog) {
-        var names = new ObjectNames(catalog, false);
+        var names = new ObjectNameText(catalog, false);
         var name = names.procedure(routine.namespace(), routine.name());
         var text = new StringJoiner(",", name + "(", ")");
         for (int type : routine.inputTypes()) {

@@ -5,8 +5,8 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.RowColumn;
 import dev.mainstay.sql.parse.Parser;
-import dev.mainstay.sql.routine.Host.Answer;
-import dev.mainstay.sql.routine.Host.Given;
+import dev.mainstay.sql.routine.RoutineHost.Answer;
+import dev.mainstay.sql.routine.RoutineHost.Given;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.ArrayList;
@@ -16,14 +16,18 @@ import org.jspecify.annotations.Nullable;
 /// A function in SQL: its statements one after the other; the last one gives the result.
 ///
 /// @param formula what it computes, if it is nothing but an expression
-record SqlBody(Code code, List<Command> statements, Names names, @Nullable Formula formula)
-        implements Functions.Body {
+record SqlBody(
+        CompiledRoutine code,
+        List<EmbeddedSql> statements,
+        VariableScope names,
+        @Nullable RoutineExpression formula)
+        implements RoutineExecutor.Body {
 
     private static final String RETURN = "RETURN ";
 
     static SqlBody of(Signature signature, CatalogView catalog) {
         var routine = signature.routine();
-        var scopes = new Scopes(catalog);
+        var scopes = new VariableAllocator(catalog);
         var types = new ArrayList<Integer>();
         for (int i = 0; i < signature.types().size(); i++) {
             if (routine.parameters().get(i).isInput()) {
@@ -31,20 +35,20 @@ record SqlBody(Code code, List<Command> statements, Names names, @Nullable Formu
             }
         }
         var names = names(routine, types, scopes);
-        var commands = new ArrayList<Command>();
+        var commands = new ArrayList<EmbeddedSql>();
         boolean isReturn = routine.isStandard() && routine.source().startsWith(RETURN);
         var source =
                 isReturn
                         ? "SELECT " + routine.source().substring(RETURN.length())
                         : routine.source();
         for (var statement : Parser.parse(source)) {
-            commands.add(new Command(source, statement));
+            commands.add(new EmbeddedSql(source, statement));
         }
         var code =
-                new Code(
+                new CompiledRoutine(
                         routine.name(),
-                        new Simple.Nothing(0),
-                        new Slot(0, "", 0),
+                        new SimpleSteps.Nothing(0),
+                        new VariableSlot(0, "", 0),
                         types,
                         List.of(),
                         types.size(),
@@ -52,8 +56,11 @@ record SqlBody(Code code, List<Command> statements, Names names, @Nullable Formu
         return new SqlBody(code, commands, names, formula(signature, commands, names, catalog));
     }
 
-    private static @Nullable Formula formula(
-            Signature signature, List<Command> commands, Names names, CatalogView catalog) {
+    private static @Nullable RoutineExpression formula(
+            Signature signature,
+            List<EmbeddedSql> commands,
+            VariableScope names,
+            CatalogView catalog) {
         int result = signature.result();
         boolean isValue =
                 commands.size() == 1
@@ -62,14 +69,14 @@ record SqlBody(Code code, List<Command> statements, Names names, @Nullable Formu
                         && result != Oids.RECORD
                         && RowTypes.of(catalog, result) == null;
         return isValue
-                ? Formula.of(
+                ? RoutineExpression.of(
                         commands.getFirst().statement(), commands.getFirst().text(), names, result)
                 : null;
     }
 
     /// @param types of the parameters that take something
-    static Names names(Routine routine, List<Integer> types, Scopes scopes) {
-        var names = new Names(null, routine.name());
+    static VariableScope names(Routine routine, List<Integer> types, VariableAllocator scopes) {
+        var names = new VariableScope(null, routine.name());
         int next = 0;
         for (var parameter : routine.parameters()) {
             if (parameter.isInput()) {
@@ -80,14 +87,22 @@ record SqlBody(Code code, List<Command> statements, Names names, @Nullable Formu
     }
 
     @Override
-    public void run(Host host, Site site, Results results, @Nullable Object[] arguments) {
+    public void run(
+            RoutineHost host,
+            RoutineCallSite site,
+            RoutineResults results,
+            @Nullable Object[] arguments) {
         if (formula == null || !compute(host, site, results, arguments)) {
             run(host, results, arguments);
         }
     }
 
     /// False if it must run as a query.
-    private boolean compute(Host host, Site site, Results results, @Nullable Object[] arguments) {
+    private boolean compute(
+            RoutineHost host,
+            RoutineCallSite site,
+            RoutineResults results,
+            @Nullable Object[] arguments) {
         var frame = site.take(host, code, results);
         System.arraycopy(arguments, 0, frame.values, 0, arguments.length);
         boolean isComputed = formula != null && formula.isComputed(frame);
@@ -103,8 +118,8 @@ record SqlBody(Code code, List<Command> statements, Names names, @Nullable Formu
         return isComputed;
     }
 
-    private void run(Host host, Results results, @Nullable Object[] arguments) {
-        var shapes = new Shapes(names, arguments, true);
+    private void run(RoutineHost host, RoutineResults results, @Nullable Object[] arguments) {
+        var shapes = new RecordShapes(names, arguments, true);
         var given = new Given(code.parameterTypes(), shapes, arguments);
         for (int i = 0; i < statements.size(); i++) {
             int number = i;
@@ -133,14 +148,14 @@ record SqlBody(Code code, List<Command> statements, Names names, @Nullable Formu
                 error.fields().position() > 0 && error.fields().query() == null
                         ? error.withQuery(text)
                         : error;
-        return Contexts.add(placed, line(statement));
+        return ErrorContext.add(placed, line(statement));
     }
 
     private String line(int statement) {
         return "SQL function \"%s\" statement %d".formatted(code.name(), statement + 1);
     }
 
-    private void take(Host host, Results results, Answer answer) {
+    private void take(RoutineHost host, RoutineResults results, Answer answer) {
         var columns = answer.columns();
         if (columns == null) {
             return;

@@ -1,10 +1,11 @@
 package dev.mainstay.sql.routine;
 
-import dev.mainstay.sql.analyze.Variables;
+import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Trigger;
 import dev.mainstay.sql.function.TriggerCalls.Changes;
+import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
@@ -41,13 +42,16 @@ final class TriggerVariables {
     }
 
     /// While nobody knows the table, its rows are of type `record`.
-    static List<Slot> add(Scopes scopes, Names names, Signature signature) {
+    static List<VariableSlot> add(
+            VariableAllocator scopes, VariableScope names, Signature signature) {
         int row = signature.types().isEmpty() ? Oids.RECORD : signature.types().getFirst();
-        var slots = new ArrayList<Slot>();
+        var slots = new ArrayList<VariableSlot>();
         TYPES.forEach((name, type) ->
                 slots.add(scopes.slot(names, name, type == Oids.RECORD ? row : type)));
         for (var table : signature.tables()) {
-            slots.add(scopes.slot(names, Variables.TABLE + table, signature.types().getLast()));
+            slots.add(
+                    scopes.slot(
+                            names, VariableResolver.TABLE + table, signature.types().getLast()));
         }
         return slots;
     }
@@ -57,7 +61,7 @@ final class TriggerVariables {
             CatalogView catalog,
             Relation table,
             Trigger trigger,
-            char event,
+            TriggerEvent event,
             @Nullable PgRecord before,
             @Nullable PgRecord now,
             @Nullable Changes changes) {
@@ -104,12 +108,12 @@ final class TriggerVariables {
                 : new Object[] {changes.before(), changes.now()};
     }
 
-    private static String operation(char event) {
+    private static String operation(TriggerEvent event) {
         return switch (event) {
-            case 'i' -> "INSERT";
-            case 'u' -> "UPDATE";
-            case 'd' -> "DELETE";
-            default -> "TRUNCATE";
+            case INSERT -> "INSERT";
+            case UPDATE -> "UPDATE";
+            case DELETE -> "DELETE";
+            case TRUNCATE -> "TRUNCATE";
         };
     }
 }

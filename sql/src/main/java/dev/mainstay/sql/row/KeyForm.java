@@ -2,6 +2,7 @@ package dev.mainstay.sql.row;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Inet;
@@ -45,10 +46,10 @@ public interface KeyForm {
         if (type.isArray()) {
             return (sink, value) -> array(sink, (PgArray) value, version);
         }
-        if (type.kind() == 'e') {
+        if (type.kind() == TypeKind.ENUM) {
             return (sink, value) -> label(sink, (EnumValue) value, version);
         }
-        if (type.kind() == 'c' || type.oid() == Oids.RECORD) {
+        if (type.kind() == TypeKind.COMPOSITE || type.oid() == Oids.RECORD) {
             return (sink, value) -> record(sink, (PgRecord) value, version);
         }
         if (type.codec() instanceof RangeCodec range) {
@@ -57,7 +58,7 @@ public interface KeyForm {
         if (type.codec() instanceof MultirangeCodec multirange) {
             return of(multirange.range(), version);
         }
-        if (type.kind() == 'd') {
+        if (type.kind() == TypeKind.DOMAIN) {
             var base = Types.of(type.base());
             return base == null ? null : find(base, version);
         }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.row;
 
-import dev.mainstay.sql.memory.ByteSink;
+import dev.mainstay.sql.memory.CheckedByteStream;
 import java.util.Arrays;
 
 /// A key being written. One thread; may be used again after [#truncate].
@@ -70,7 +70,7 @@ public final class KeySink {
 
     private void reserve(int more) {
         if (length + more > bytes.length) {
-            bytes = ByteSink.grow(bytes, (long) length + more);
+            bytes = CheckedByteStream.grow(bytes, (long) length + more);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.row;
 
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Oids;
@@ -70,7 +71,7 @@ abstract class ValueForm {
     }
 
     private static boolean isOid(PgType type) {
-        return type.kind() == 'b'
+        return type.kind() == TypeKind.BASE
                 && switch (type.oid()) {
                     case Oids.OID,
                             Oids.XID,

@@ -53,7 +53,7 @@ final class SequenceStore {
         this.database = database;
     }
 
-    long next(Counted counted) {
+    long next(SequenceDefinition counted) {
         var sequence = counted.definition();
         var block = blocks.computeIfAbsent(counted.storage(), _ -> new Block());
         synchronized (block) {
@@ -74,7 +74,7 @@ final class SequenceStore {
     }
 
     /// The position after one more value; 2200H at the end.
-    private static Position step(Counted counted, Position position) {
+    private static Position step(SequenceDefinition counted, Position position) {
         var sequence = counted.definition();
         if (!position.isCalled()) {
             return new Position(position.last(), true);
@@ -106,7 +106,7 @@ final class SequenceStore {
     }
 
     /// Larger blocks while they are used up fast: each costs a commit.
-    private void reserve(Counted counted, Block block) {
+    private void reserve(SequenceDefinition counted, Block block) {
         long now = System.nanoTime();
         boolean isBusy = block.definition != null && now - block.reservedAt < BUSY_NANOS;
         block.size = isBusy ? Math.min(BLOCK_MAX, block.size * 2) : BLOCK_MIN;
@@ -132,7 +132,7 @@ final class SequenceStore {
     }
 
     /// Moves the stored position, in a transaction of its own.
-    private void write(Counted counted, Block block, Function<Position, Position> move) {
+    private void write(SequenceDefinition counted, Block block, Function<Position, Position> move) {
         while (true) {
             var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
             boolean isOver = false;
@@ -166,7 +166,8 @@ final class SequenceStore {
     }
 
     /// Where it really stands: in memory, unless another node has written since.
-    private static Position position(Counted counted, Block block, Transaction.@Nullable Row row) {
+    private static Position position(
+            SequenceDefinition counted, Block block, Transaction.@Nullable Row row) {
         if (row == null) {
             return new Position(counted.definition().first(), false);
         }
@@ -185,11 +186,11 @@ final class SequenceStore {
                 .array();
     }
 
-    private static byte[] key(Counted counted) {
+    private static byte[] key(SequenceDefinition counted) {
         return TableLayout.prefix(counted.storage());
     }
 
-    void set(Counted counted, long value, boolean isCalled) {
+    void set(SequenceDefinition counted, long value, boolean isCalled) {
         var sequence = counted.definition();
         if (value < sequence.min() || value > sequence.max()) {
             throw new SqlException(
@@ -214,7 +215,7 @@ final class SequenceStore {
     }
 
     /// What `SELECT … FROM` the sequence shows.
-    Position position(Counted counted) {
+    Position position(SequenceDefinition counted) {
         var block = blocks.computeIfAbsent(counted.storage(), _ -> new Block());
         var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
         try {
@@ -227,7 +228,7 @@ final class SequenceStore {
     }
 
     /// How many values this node can give without another commit.
-    int reserved(Counted counted) {
+    int reserved(SequenceDefinition counted) {
         var block = blocks.get(counted.storage());
         if (block == null) {
             return 0;

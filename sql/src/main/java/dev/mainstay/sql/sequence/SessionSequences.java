@@ -1,15 +1,13 @@
 package dev.mainstay.sql.sequence;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.StoredForm;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.function.Sequences;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.function.session.Backend;
-import dev.mainstay.sql.txn.Present;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.service.Sequences;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /// The sequences as one session uses them: remembers what it was given.
 public final class SessionSequences implements Sequences {
 
-    private final Counting counting;
+    private final SequenceAllocator counting;
     private final Env env;
     private final Map<Integer, Long> given = new HashMap<>();
     private @Nullable Long last;
     private int lastUsed;
 
-    public SessionSequences(Counting counting, Env env) {
+    public SessionSequences(SequenceAllocator counting, Env env) {
         this.counting = counting;
         this.env = env;
     }
@@ -35,7 +33,7 @@ public final class SessionSequences implements Sequences {
                     SqlState.UNDEFINED_TABLE,
                     "relation with OID " + Integer.toUnsignedString(sequence) + " does not exist");
         }
-        Counted.of(relation);
+        SequenceDefinition.of(relation);
         return relation;
     }
 
@@ -45,9 +43,9 @@ public final class SessionSequences implements Sequences {
         if (seen.session() != 0) {
             return seen;
         }
-        var transaction = env.service(Present.class).transaction();
+        var transaction = env.session().current().transaction();
         var key = seen.key().bytes();
-        if (transaction.tables().use(seen.oid(), key, TableLock.ROW_EXCLUSIVE)) {
+        if (transaction.tables().use(seen.oid(), key, TableLockMode.ROW_EXCLUSIVE)) {
             return seen;
         }
         var row = transaction.getNewest(key);
@@ -69,7 +67,7 @@ public final class SessionSequences implements Sequences {
 
     /// @param privileges letters of which one is enough
     private void checkAllowed(Relation relation, String privileges) {
-        var user = env.service(Backend.class).currentRole();
+        var user = env.session().backend().currentRole();
         AccessControl.checkAny(env.catalog(), user, relation, privileges);
     }
 
@@ -127,7 +125,7 @@ public final class SessionSequences implements Sequences {
 
     @Override
     public State state(int sequence) {
-        var now = counting.look(relation(sequence), env.service(Backend.class).isStandby());
+        var now = counting.look(relation(sequence), env.session().backend().isStandby());
         return new State(now.last(), now.reserved(), now.isCalled());
     }
 

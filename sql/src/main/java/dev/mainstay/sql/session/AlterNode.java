@@ -7,16 +7,16 @@ import dev.mainstay.sql.ast.SessionStmt.AlterSystemStmt;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetKind;
 import dev.mainstay.sql.ast.SessionStmt.VariableSetStmt;
 import dev.mainstay.sql.catalog.RoleSettings;
-import dev.mainstay.sql.function.session.MemberSettings;
+import dev.mainstay.sql.service.MemberSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `ha.alter_node()`: an ALTER SYSTEM within the statement that calls it.
 final class AlterNode implements MemberSettings {
 
-    private final Context context;
+    private final SessionContext context;
 
-    AlterNode(Context context) {
+    AlterNode(SessionContext context) {
         this.context = context;
     }
 
@@ -36,7 +36,9 @@ final class AlterNode implements MemberSettings {
             context.beginStatement(true);
             var _ =
                     context.engine()
-                            .define(new Source("", new RawStmt(statement, 0, 0)), context.work());
+                            .define(
+                                    new StatementSource("", new RawStmt(statement, 0, 0)),
+                                    context.work());
         } finally {
             context.env.forgetCatalog();
             context.leave(outer);

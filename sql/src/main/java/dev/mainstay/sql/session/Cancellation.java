@@ -3,7 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.OldState;
+import dev.mainstay.sql.txn.SnapshotTooOld;
 import org.jspecify.annotations.Nullable;
 
 /// Whether the running statement shall end, and why. Asked for by any thread, obeyed by the
@@ -75,8 +75,8 @@ final class Cancellation {
         if (why == null || error.state() != SqlState.QUERY_CANCELED) {
             return error;
         }
-        return why.equals(OldState.MESSAGE)
-                ? OldState.error()
+        return why.equals(SnapshotTooOld.MESSAGE)
+                ? SnapshotTooOld.error()
                 : new SqlException(SqlState.QUERY_CANCELED, why, error.fields());
     }
 }

@@ -4,8 +4,8 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.StandbyNames;
-import dev.mainstay.sql.txn.Copies;
-import dev.mainstay.sql.txn.EarlyCommits;
+import dev.mainstay.sql.txn.SessionAsyncCommits;
+import dev.mainstay.sql.txn.SyncStandbyRule;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -16,20 +16,20 @@ final class CommitWait {
 
     private static final long LOOK_NANOS = 50_000_000;
 
-    private final Context context;
+    private final SessionContext context;
 
     /// The last names that were read.
     private String text = "";
 
     private StandbyNames names = StandbyNames.NONE;
 
-    CommitWait(Context context) {
+    CommitWait(SessionContext context) {
         this.context = context;
     }
 
     /// What the transaction that ends now wants; null for nothing. Asked before its end, since it
     /// may have settings of its own.
-    @Nullable Copies wanted() {
+    @Nullable SyncStandbyRule wanted() {
         var level = context.state.durability();
         // The majority is more than they ask for.
         if (level.equals("off") || level.equals("local")) {
@@ -39,22 +39,23 @@ final class CommitWait {
     }
 
     /// Who commits without waiting for the majority; null if the transaction that ends now does.
-    EarlyCommits.@Nullable Author hasty() {
+    SessionAsyncCommits.@Nullable Author hasty() {
         // Only what a majority has has a position.
         return context.state.durability().equals("off")
                         && !context.settings.isOn("ha.report_commit_lsn")
-                ? new EarlyCommits.Author(
+                ? new SessionAsyncCommits.Author(
                         context.login.database(),
                         context.settings.get("session_authorization"),
                         context.processId)
                 : null;
     }
 
-    private @Nullable Copies copies(boolean isApplied) {
+    private @Nullable SyncStandbyRule copies(boolean isApplied) {
         var present = names();
         return present.isNone() && !isApplied
                 ? null
-                : new Copies(present.isAny(), present.count(), present::priority, isApplied);
+                : new SyncStandbyRule(
+                        present.isAny(), present.count(), present::priority, isApplied);
     }
 
     private StandbyNames names() {
@@ -67,13 +68,13 @@ final class CommitWait {
     }
 
     /// Who lowers the demands by ALTER SYSTEM ends waits that have become needless.
-    void await(Copies first) {
+    void await(SyncStandbyRule first) {
         long timeout = context.settings.number("ha.sync_wait_timeout");
         long begin = System.nanoTime();
         long end = begin + TimeUnit.MILLISECONDS.toNanos(timeout);
         context.cancellation.begin();
         try {
-            @Nullable Copies wanted = first;
+            @Nullable SyncStandbyRule wanted = first;
             while (wanted != null && !isDone(wanted)) {
                 if (timeout != 0 && System.nanoTime() - end >= 0) {
                     warn("canceling wait for synchronous replication due to ha.sync_wait_timeout");
@@ -90,7 +91,7 @@ final class CommitWait {
     }
 
     /// Looks for a moment.
-    private boolean isDone(Copies copies) {
+    private boolean isDone(SyncStandbyRule copies) {
         long end = System.nanoTime() + LOOK_NANOS;
         context.cancellation.checkReason();
         context.node.look();

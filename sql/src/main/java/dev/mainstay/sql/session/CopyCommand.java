@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
@@ -14,11 +15,12 @@ import dev.mainstay.sql.copy.CopyColumn;
 import dev.mainstay.sql.copy.CopyOptions;
 import dev.mainstay.sql.copy.CopyReader;
 import dev.mainstay.sql.copy.CopyWriter;
-import dev.mainstay.sql.copy.ReadAhead;
+import dev.mainstay.sql.copy.PrefetchedSource;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.setting.Encodings;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.setting.ClientEncodings;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,20 +31,20 @@ final class CopyCommand {
     /// Bytes that are worth a look whether the table is empty.
     private static final int MUCH = 4 << 20;
 
-    private final Context context;
+    private final SessionContext context;
 
-    CopyCommand(Context context) {
+    CopyCommand(SessionContext context) {
         this.context = context;
     }
 
-    Running run(CopyStmt statement, Compiled compiled) {
+    RunningStatement run(CopyStmt statement, CompiledStatement compiled) {
         if (statement.filename() != null) {
             throw SqlException.unsupported("COPY with a file of the server")
                     .withHint(
                             "Anyone can COPY to stdout or from stdin. psql's \\copy command also"
                                     + " works for anyone.");
         }
-        var charset = Encodings.charset(context.settings.get("client_encoding"));
+        var charset = ClientEncodings.charset(context.settings.get("client_encoding"));
         var options = CopyOptions.of(statement.options(), statement.isFrom(), charset);
         context.beginStatement(true);
         context.block.use();
@@ -147,7 +149,7 @@ final class CopyCommand {
         }
     }
 
-    private Running copyIn(
+    private RunningStatement copyIn(
             CopyStmt statement,
             CopyOptions options,
             Relation table,
@@ -162,7 +164,8 @@ final class CopyCommand {
             // Its faults show before the client begins to send.
             context.engine().checkCondition(table, statement.whereClause(), context.work());
         }
-        var source = new ReadAhead(context.client.copyIn(options.isBinary(), columns.size()));
+        var source =
+                new PrefetchedSource(context.client.copyIn(options.isBinary(), columns.size()));
         var reader =
                 new CopyReader(table.name(), options, described, source, context.env.formats());
         try {
@@ -174,7 +177,7 @@ final class CopyCommand {
             long rows =
                     context.engine()
                             .load(target, numbers, reader, statement.whereClause(), context.work());
-            return Running.done("COPY " + rows);
+            return RunningStatement.done("COPY " + rows);
         } catch (SqlException e) {
             throw reader.explain(e);
         }
@@ -184,7 +187,7 @@ final class CopyCommand {
     private CopyColumn described(String name, int oid, int typmod) {
         var type = type(oid);
         int modifier = typmod;
-        while (type.kind() == 'd') {
+        while (type.kind() == TypeKind.DOMAIN) {
             modifier = type.baseTypmod();
             type = type(type.base());
         }
@@ -203,15 +206,16 @@ final class CopyCommand {
     private static void checkTarget(Relation table) {
         var error =
                 switch (table.kind()) {
-                    case 'r', 'p' -> null;
-                    case 'v' ->
+                    case TABLE, PARTITIONED_TABLE -> null;
+                    case VIEW ->
                             wrongKind("cannot copy to view", table)
                                     .withHint(
                                             "To enable copying to a view, provide an INSTEAD OF"
                                                     + " INSERT trigger.");
-                    case 'm' -> wrongKind("cannot copy to materialized view", table);
-                    case 'S' -> wrongKind("cannot copy to sequence", table);
-                    default -> wrongKind("cannot copy to non-table relation", table);
+                    case MATERIALIZED_VIEW -> wrongKind("cannot copy to materialized view", table);
+                    case SEQUENCE -> wrongKind("cannot copy to sequence", table);
+                    case INDEX, COMPOSITE_TYPE ->
+                            wrongKind("cannot copy to non-table relation", table);
                 };
         if (error != null) {
             throw error;
@@ -221,15 +225,18 @@ final class CopyCommand {
     private static void checkOrigin(Relation table) {
         var error =
                 switch (table.kind()) {
-                    case 'r' -> null;
-                    case 'v' -> wrongKind("cannot copy from view", table);
-                    case 'm' -> wrongKind("cannot copy from materialized view", table);
-                    case 'p' -> wrongKind("cannot copy from partitioned table", table);
-                    case 'S' -> wrongKind("cannot copy from sequence", table);
-                    default -> wrongKind("cannot copy from non-table relation", table);
+                    case TABLE -> null;
+                    case VIEW -> wrongKind("cannot copy from view", table);
+                    case MATERIALIZED_VIEW ->
+                            wrongKind("cannot copy from materialized view", table);
+                    case PARTITIONED_TABLE ->
+                            wrongKind("cannot copy from partitioned table", table);
+                    case SEQUENCE -> wrongKind("cannot copy from sequence", table);
+                    case INDEX, COMPOSITE_TYPE ->
+                            wrongKind("cannot copy from non-table relation", table);
                 };
         if (error != null) {
-            throw table.kind() == 'S'
+            throw table.kind() == RelationKind.SEQUENCE
                     ? error
                     : error.withHint("Try the COPY (SELECT ...) TO variant.");
         }
@@ -283,9 +290,12 @@ final class CopyCommand {
                 null);
     }
 
-    private Running copyOut(PreparableStmt query, CopyOptions options, Compiled compiled) {
+    private RunningStatement copyOut(
+            PreparableStmt query, CopyOptions options, CompiledStatement compiled) {
         var raw = compiled.source().raw();
-        var source = new Source(compiled.source().text(), new RawStmt(query, raw.from(), raw.to()));
+        var source =
+                new StatementSource(
+                        compiled.source().text(), new RawStmt(query, raw.from(), raw.to()));
         var work = context.work();
         var prepared = context.engine().prepare(source, List.of(), work);
         if (!prepared.givesRows()) {
@@ -310,6 +320,6 @@ final class CopyCommand {
             }
             writer.end();
         }
-        return Running.done("COPY " + count);
+        return RunningStatement.done("COPY " + count);
     }
 }

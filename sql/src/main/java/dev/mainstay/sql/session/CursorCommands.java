@@ -20,17 +20,17 @@ final class CursorCommands {
     private static final short[] BINARY = {1};
     private static final long ALL = Long.MAX_VALUE;
 
-    private final Context context;
+    private final SessionContext context;
 
-    CursorCommands(Context context) {
+    CursorCommands(SessionContext context) {
         this.context = context;
     }
 
-    Running declare(
+    RunningStatement declare(
             DeclareCursorStmt statement,
-            Compiled compiled,
+            CompiledStatement compiled,
             @Nullable Object[] arguments,
-            Runner runner) {
+            StatementDispatcher runner) {
         if (!statement.isHold() && !context.block.isOpen() && !context.isInside()) {
             throw TransactionCommands.notInBlock("DECLARE CURSOR");
         }
@@ -56,18 +56,19 @@ final class CursorCommands {
         context.portals.add(portal);
         portal.start(runner.start(query, arguments));
         context.suspend(portal);
-        return Running.done("DECLARE CURSOR");
+        return RunningStatement.done("DECLARE CURSOR");
     }
 
     /// The cursor's own query, as a statement like any other.
-    private static Compiled query(DeclareCursorStmt statement, Compiled compiled) {
+    private static CompiledStatement query(
+            DeclareCursorStmt statement, CompiledStatement compiled) {
         var prepared = compiled.prepared();
         if (prepared == null) {
             throw new IllegalArgumentException("not planned");
         }
         var source = compiled.source();
-        return new Compiled(
-                new Source(
+        return new CompiledStatement(
+                new StatementSource(
                         source.text(),
                         new RawStmt(statement.query(), source.raw().from(), source.raw().to())),
                 compiled.types(),
@@ -111,7 +112,7 @@ final class CursorCommands {
         }
     }
 
-    Running close(ClosePortalStmt statement) {
+    RunningStatement close(ClosePortalStmt statement) {
         var name = statement.portalname();
         if (name == null) {
             context.portals.removeAll();
@@ -119,10 +120,10 @@ final class CursorCommands {
             context.portals.get(name, "cursor");
             context.portals.remove(name);
         }
-        return Running.done(CommandTag.of(statement));
+        return RunningStatement.done(CommandTag.of(statement));
     }
 
-    Running fetch(FetchStmt statement) {
+    RunningStatement fetch(FetchStmt statement) {
         var portal = context.portals.get(statement.portalname(), "cursor");
         var columns = portal.columns();
         portal.checkUsable();
@@ -132,7 +133,7 @@ final class CursorCommands {
         context.resume(portal);
         long count = statement.howMany();
         if (!statement.ismove() && statement.direction() == FetchDirection.FORWARD && count > 0) {
-            return new Running(
+            return new RunningStatement(
                     columns, new Forward(context, portal, count), "FETCH", true, portal.formats);
         }
         var rows = new ArrayList<@Nullable Object[]>();
@@ -140,18 +141,18 @@ final class CursorCommands {
         context.suspend(portal);
         var tag = CommandTag.of(statement) + ' ' + found;
         return statement.ismove()
-                ? Running.done(tag)
-                : Running.of(columns, rows.iterator(), tag, portal.formats);
+                ? RunningStatement.done(tag)
+                : RunningStatement.of(columns, rows.iterator(), tag, portal.formats);
     }
 
     /// The next rows of a portal, read while they are sent.
     private static final class Forward implements Rows {
 
-        private final Context context;
+        private final SessionContext context;
         private final Portal portal;
         private long left;
 
-        private Forward(Context context, Portal portal, long left) {
+        private Forward(SessionContext context, Portal portal, long left) {
             this.context = context;
             this.portal = portal;
             this.left = left;

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.analyze.Variables;
+import dev.mainstay.sql.analyze.VariableResolver;
 import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.SessionStmt.ExplainStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
@@ -11,8 +11,9 @@ import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.setting.Settings;
-import dev.mainstay.sql.txn.Proof;
+import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.setting.SessionSettings;
+import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,28 +24,33 @@ import org.jspecify.annotations.Nullable;
 public interface Engine {
 
     /// The surroundings of one statement. The transaction has begun it.
-    record Work(Transaction transaction, SessionCatalog catalog, Env env, Settings settings) {}
+    record Work(
+            Transaction transaction, SessionCatalog catalog, Env env, SessionSettings settings) {}
 
-    /// What functions of a new session shall find by `Env.service`, beside the session's own.
-    List<Object> services(Env env);
+    /// Creates the services of a new session.
+    EngineServices services(Env env);
 
     /// The statements of a text, none of an empty one.
-    List<Source> parse(String text, Consumer<Notice> listener);
+    List<StatementSource> parse(String text, Consumer<Notice> listener);
 
     /// A statement without its constants, and the number that all of this kind have.
     record Kind(long id, String text) {}
 
-    Kind kindOf(Source source);
+    Kind kindOf(StatementSource source);
 
     /// Resolves and plans a statement that gives or changes rows.
     ///
     /// @param types of its parameters as far as they are said; 0 is not said
-    default Prepared prepare(Source source, List<Integer> types, Work work) {
+    default Prepared prepare(StatementSource source, List<Integer> types, Work work) {
         return prepare(source, types, null, work);
     }
 
     /// @param variables of the function in whose code it stands, or null
-    Prepared prepare(Source source, List<Integer> types, @Nullable Variables variables, Work work);
+    Prepared prepare(
+            StatementSource source,
+            List<Integer> types,
+            @Nullable VariableResolver variables,
+            Work work);
 
     /// What expressions without a plan are computed in; the caller closes it.
     ///
@@ -59,7 +65,7 @@ public interface Engine {
 
     /// The values of expressions without columns, converted to these types as by an assignment.
     @Nullable Object[] evaluate(
-            Source source, List<Expression> expressions, List<Integer> types, Work work);
+            StatementSource source, List<Expression> expressions, List<Integer> types, Work work);
 
     /// Takes the table locks that a statement needs. False if DDL has changed one of its tables
     /// since the snapshot.
@@ -87,7 +93,7 @@ public interface Engine {
 
     /// Carries out a statement that changes the catalog, or looks after the database. Answers the
     /// number of rows for those whose tag has one, else -1.
-    long define(Source source, Work work);
+    long define(StatementSource source, Work work);
 
     /// Does what temporary tables do when their transaction commits. Called before, if there are
     /// such tables.
@@ -108,7 +114,7 @@ public interface Engine {
 
         /// What it gives; empty for INSERT and its like without RETURNING, and for a SELECT of
         /// nothing: [#givesRows] tells them apart.
-        List<Column> columns();
+        List<ResultColumn> columns();
 
         boolean givesRows();
 
@@ -120,7 +126,7 @@ public interface Engine {
         boolean isReadOnly();
 
         /// When its snapshot must be shown to contain all that was acknowledged.
-        Proof proof();
+        ReadProof proof();
 
         /// Plans of another epoch are made again.
         long catalogEpoch();

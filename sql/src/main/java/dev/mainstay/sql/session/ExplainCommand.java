@@ -14,20 +14,20 @@ final class ExplainCommand {
 
     private static final Set<String> OFF = Set.of("off", "false", "0");
 
-    private final Context context;
+    private final SessionContext context;
 
-    ExplainCommand(Context context) {
+    ExplainCommand(SessionContext context) {
         this.context = context;
     }
 
-    static List<Column> columns(ExplainStmt statement) {
+    static List<ResultColumn> columns(ExplainStmt statement) {
         var type =
                 switch (format(statement)) {
                     case "json" -> Oids.JSON;
                     case "xml" -> Oids.XML;
                     default -> Oids.TEXT;
                 };
-        return List.of(new Column("QUERY PLAN", Types.get(type)));
+        return List.of(new ResultColumn("QUERY PLAN", Types.get(type)));
     }
 
     private static String format(ExplainStmt statement) {
@@ -47,7 +47,8 @@ final class ExplainCommand {
                                 && !OFF.contains(String.valueOf(option.text())));
     }
 
-    Running run(ExplainStmt statement, Compiled compiled, @Nullable Object[] arguments) {
+    RunningStatement run(
+            ExplainStmt statement, CompiledStatement compiled, @Nullable Object[] arguments) {
         var prepared = compiled.prepared();
         if (prepared == null) {
             throw SqlException.unsupported("EXPLAIN " + CommandTag.of(statement.query()));
@@ -59,6 +60,6 @@ final class ExplainCommand {
         for (var line : context.engine().explain(statement, prepared, arguments, context.work())) {
             rows.add(new @Nullable Object[] {line});
         }
-        return Running.of(columns(statement), rows.iterator(), "EXPLAIN");
+        return RunningStatement.of(columns(statement), rows.iterator(), "EXPLAIN");
     }
 }

@@ -6,18 +6,19 @@ import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt.TruncateStmt;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.List;
 
 /// Makes an empty table as good as new, so that any amount of rows can go into it in one
 /// transaction: the store takes those of a new table piece by piece.
 final class FreshTable {
 
-    private final Context context;
+    private final SessionContext context;
 
-    FreshTable(Context context) {
+    FreshTable(SessionContext context) {
         this.context = context;
     }
 
@@ -26,7 +27,8 @@ final class FreshTable {
         boolean isFree =
                 context.state.isSuperuser()
                         && context.transaction().isolation() == Isolation.READ_COMMITTED
-                        && table.triggers().stream().noneMatch(on -> on.events().indexOf('t') >= 0)
+                        && table.triggers().stream()
+                                .noneMatch(on -> on.events().contains(TriggerEvent.TRUNCATE))
                         && !context.transaction().deferred().isPendingFor(table.oid())
                         && !context.state.hasCursorOn(table.oid())
                         && context.view().referencing(table.oid()).isEmpty()
@@ -34,7 +36,7 @@ final class FreshTable {
                                 .lockTable(
                                         table.oid(),
                                         table.key().bytes(),
-                                        TableLock.EXCLUSIVE,
+                                        TableLockMode.EXCLUSIVE,
                                         Wait.NEVER);
         if (!isFree) {
             return table;
@@ -57,7 +59,7 @@ final class FreshTable {
         }
     }
 
-    private static Source source(RawStmt statement) {
-        return new Source("", statement);
+    private static StatementSource source(RawStmt statement) {
+        return new StatementSource("", statement);
     }
 }

@@ -1,38 +1,39 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.SessionStmt.LockStmt;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashSet;
 import java.util.Set;
 
 /// LOCK TABLE. It takes no snapshot, so the first query after it sees what the earlier holders of
 /// the lock have committed, at every isolation level.
 final class LockCommand {
-    private final Context context;
+    private final SessionContext context;
 
-    LockCommand(Context context) {
+    LockCommand(SessionContext context) {
         this.context = context;
     }
 
-    Running run(LockStmt statement) {
+    RunningStatement run(LockStmt statement) {
         if (!context.block.isOpen() && !context.isOneOfMany && !context.isInside()) {
             throw TransactionCommands.notInBlock("LOCK TABLE");
         }
-        if (statement.mode() > TableLock.ROW_EXCLUSIVE) {
+        if (statement.mode() > TableLockMode.ROW_EXCLUSIVE) {
             context.block.checkNotStandby("LOCK TABLE");
         }
         context.beginStatement(true);
         for (var name : statement.relations()) {
             lockBehind(lockNamed(name, statement), statement, new HashSet<>());
         }
-        return Running.done("LOCK TABLE");
+        return RunningStatement.done("LOCK TABLE");
     }
 
     /// During the wait the name may have gone, or gone to another table.
@@ -57,26 +58,27 @@ final class LockCommand {
     }
 
     private static boolean isLockable(Relation relation) {
-        return relation.kind() == 'r' || relation.kind() == 'v';
+        return relation.kind() == RelationKind.TABLE || relation.kind() == RelationKind.VIEW;
     }
 
     private static String kinds(Relation relation) {
         return switch (relation.kind()) {
-            case 'm' -> "materialized views";
-            case 'S' -> "sequences";
+            case MATERIALIZED_VIEW -> "materialized views";
+            case SEQUENCE -> "sequences";
             default -> "composite types";
         };
     }
 
     /// The lock of a view covers the relations that it reads, with the rights of its owner.
     private void lockBehind(Relation view, LockStmt statement, Set<Integer> seen) {
-        if (view.kind() != 'v' || !seen.add(view.oid())) {
+        if (view.kind() != RelationKind.VIEW || !seen.add(view.oid())) {
             return;
         }
         int role = view.isOn("security_invoker") ? context.state.currentRole() : view.owner();
         for (var reference : view.references()) {
             var relation =
-                    reference.dependent() == 0 && reference.catalog() == BuiltIn.CLASS_RELATION
+                    reference.dependent() == 0
+                                    && reference.catalog() == BuiltInObjects.CLASS_RELATION
                             ? context.view().relation(reference.object())
                             : null;
             if (relation != null && isLockable(relation)) {
@@ -89,9 +91,9 @@ final class LockCommand {
     private void lock(Relation relation, int role, LockStmt statement) {
         int mode = statement.mode();
         var privileges =
-                mode == TableLock.ACCESS_SHARE
+                mode == TableLockMode.ACCESS_SHARE
                         ? "r"
-                        : mode == TableLock.ROW_EXCLUSIVE ? "awdD" : "wdD";
+                        : mode == TableLockMode.ROW_EXCLUSIVE ? "awdD" : "wdD";
         AccessControl.checkAny(context.view(), role, relation, privileges);
         if (context.block.isStandby()) {
             // A standby's locks keep nobody out.

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.txn.SessionLocks;
-import dev.mainstay.sql.txn.ShownLock;
-import dev.mainstay.sql.txn.TableLock;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,22 +54,22 @@ final class LockView {
                 .forEach(session -> active.add(session.processId()));
         locks.stream().filter(lock -> !lock.isAdvisory()).forEach(l -> active.add(l.session()));
         for (int process : active) {
-            add("virtualxid", process, TableLock.EXCLUSIVE, 0)
+            add("virtualxid", process, TableLockMode.EXCLUSIVE, 0)
                     .put("virtualxid", transaction(process));
         }
         locks.forEach(this::add);
         if (reader != 0) {
-            add("relation", reader, TableLock.ACCESS_SHARE, 0).put("relation", VIEW);
+            add("relation", reader, TableLockMode.ACCESS_SHARE, 0).put("relation", VIEW);
         }
         return rows;
     }
 
-    private void add(ShownLock lock) {
+    private void add(LockStatus lock) {
         if (lock.relation() != 0) {
             add("relation", lock.session(), lock.request().mode(), lock.sinceMillis())
                     .put("relation", Integer.toUnsignedLong(lock.relation()));
         } else if (lock.isAdvisory()) {
-            int mode = SessionLocks.isShared(lock) ? TableLock.SHARE : TableLock.EXCLUSIVE;
+            int mode = SessionLocks.isShared(lock) ? TableLockMode.SHARE : TableLockMode.EXCLUSIVE;
             var name = SessionLocks.Name.of(lock);
             var row = add("advisory", lock.session(), mode, lock.sinceMillis());
             row.put("classid", name.number() >>> 32);
@@ -77,7 +77,7 @@ final class LockView {
             row.put("objsubid", (short) (name.isPair() ? 2 : 1));
         } else {
             for (int blocker : sessions.blockers(lock.session())) {
-                add("virtualxid", lock.session(), TableLock.SHARE, lock.sinceMillis())
+                add("virtualxid", lock.session(), TableLockMode.SHARE, lock.sinceMillis())
                         .put("virtualxid", transaction(blocker));
             }
         }
@@ -91,7 +91,9 @@ final class LockView {
             String type, int process, int mode, long sinceMillis) {
         var row = new HashMap<String, @Nullable Object>();
         row.put("locktype", type);
-        row.put("database", type.equals("virtualxid") ? null : (Object) (long) BuiltIn.DATABASE);
+        row.put(
+                "database",
+                type.equals("virtualxid") ? null : (Object) (long) BuiltInObjects.DATABASE);
         row.put("virtualtransaction", transaction(process));
         row.put("pid", process);
         row.put("mode", MODES[mode]);

@@ -16,13 +16,13 @@ final class MaintenanceCommands {
     /// The role `pg_checkpoint`.
     private static final int CHECKPOINT = 4544;
 
-    private final Context context;
+    private final SessionContext context;
 
-    MaintenanceCommands(Context context) {
+    MaintenanceCommands(SessionContext context) {
         this.context = context;
     }
 
-    Running discard(DiscardStmt statement) {
+    RunningStatement discard(DiscardStmt statement) {
         if (statement.target() == DiscardMode.ALL) {
             if (context.block.isOpen() || context.isOneOfMany) {
                 throw new SqlException(
@@ -39,11 +39,11 @@ final class MaintenanceCommands {
         if (statement.target() == DiscardMode.ALL || statement.target() == DiscardMode.TEMP) {
             TemporarySchema.drop(context);
         }
-        return Running.done(CommandTag.of(statement));
+        return RunningStatement.done(CommandTag.of(statement));
     }
 
     /// What becomes immediate is checked now.
-    Running setConstraints(ConstraintsSetStmt statement) {
+    RunningStatement setConstraints(ConstraintsSetStmt statement) {
         if (!context.block.isOpen() && !context.isOneOfMany && !context.isInside()) {
             context.warn(
                     SqlState.NO_ACTIVE_SQL_TRANSACTION,
@@ -58,7 +58,7 @@ final class MaintenanceCommands {
                 .transaction()
                 .deferred()
                 .set(statement.constraints().isEmpty() ? null : constraints, statement.deferred());
-        return Running.done("SET CONSTRAINTS");
+        return RunningStatement.done("SET CONSTRAINTS");
     }
 
     /// All constraints of this name in the first schema that has one.
@@ -101,17 +101,17 @@ final class MaintenanceCommands {
     }
 
     /// What is stored is whole after each commit.
-    Running checkpoint() {
+    RunningStatement checkpoint() {
         if (!context.state.isMemberOf(CHECKPOINT)) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
                     "must be superuser or have privileges of pg_checkpoint to do CHECKPOINT");
         }
-        return Running.done("CHECKPOINT");
+        return RunningStatement.done("CHECKPOINT");
     }
 
     /// There are no libraries: PL/pgSQL is built in.
-    Running load(String library) {
+    RunningStatement load(String library) {
         if (!context.state.isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
@@ -120,6 +120,6 @@ final class MaintenanceCommands {
         if (!library.equals("plpgsql") && !library.equals("$libdir/plpgsql")) {
             context.warn(SqlState.WARNING, "LOAD has no effect: \"" + library + "\" is not loaded");
         }
-        return Running.done("LOAD");
+        return RunningStatement.done("LOAD");
     }
 }

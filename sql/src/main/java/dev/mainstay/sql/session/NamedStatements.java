@@ -2,7 +2,7 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.service.Backend;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,12 +15,12 @@ final class NamedStatements {
     /// One of them; it is compiled again when the catalog changes.
     static final class Named {
 
-        final long preparedMicros = Clock.micros();
+        final long preparedMicros = SessionClock.micros();
         final boolean isFromSql;
-        Compiled compiled;
+        CompiledStatement compiled;
         long runs;
 
-        private Named(Compiled compiled, boolean isFromSql) {
+        private Named(CompiledStatement compiled, boolean isFromSql) {
             this.compiled = compiled;
             this.isFromSql = isFromSql;
         }
@@ -28,7 +28,7 @@ final class NamedStatements {
 
     private final Map<String, Named> byName = new HashMap<>();
 
-    void add(String name, Compiled compiled, boolean isFromSql) {
+    void add(String name, CompiledStatement compiled, boolean isFromSql) {
         checkFree(name);
         byName.put(name, new Named(compiled, isFromSql));
     }

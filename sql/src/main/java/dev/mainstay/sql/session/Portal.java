@@ -3,7 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.store.RowBuffer;
-import dev.mainstay.sql.txn.OldState;
+import dev.mainstay.sql.txn.SnapshotTooOld;
 import dev.mainstay.sql.txn.Transaction.Snapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,22 +29,22 @@ final class Portal {
     private static final long KEPT_BYTES = 1 << 20;
 
     final String name;
-    final Compiled compiled;
+    final CompiledStatement compiled;
     final @Nullable Object[] arguments;
     final short[] formats;
     final Options options;
-    final long createdMicros = Clock.micros();
+    final long createdMicros = SessionClock.micros();
 
     /// Its place in the order in which portals were made.
     final long number;
 
-    /// The statement of the transaction whose view it was made for; see [Context#statement].
+    /// The statement of the transaction whose view it was made for; see [SessionContext#statement].
     long statement;
 
     /// What it goes on seeing when other statements come between.
     @Nullable Snapshot snapshot;
 
-    private @Nullable Running running;
+    private @Nullable RunningStatement running;
     private @Nullable RowBuffer kept;
     private boolean isAtEnd;
     private boolean isHeld;
@@ -65,7 +65,7 @@ final class Portal {
 
     Portal(
             String name,
-            Compiled compiled,
+            CompiledStatement compiled,
             @Nullable Object[] arguments,
             short[] formats,
             Options options,
@@ -80,16 +80,16 @@ final class Portal {
     }
 
     /// Null until it is run for the first time.
-    @Nullable Running running() {
+    @Nullable RunningStatement running() {
         return running;
     }
 
-    void start(Running started) {
+    void start(RunningStatement started) {
         running = started;
     }
 
     /// The columns as they are known now; null if it gives no rows.
-    @Nullable List<Column> columns() {
+    @Nullable List<ResultColumn> columns() {
         return running == null ? compiled.columns() : running.columns();
     }
 
@@ -130,7 +130,7 @@ final class Portal {
         return row;
     }
 
-    private @Nullable Object @Nullable [] pull(Running from) {
+    private @Nullable Object @Nullable [] pull(RunningStatement from) {
         checkNotExpired();
         isFailed = true;
         var row = from.rows().next();
@@ -158,7 +158,7 @@ final class Portal {
 
     private void checkNotExpired() {
         if (isExpired) {
-            throw OldState.error();
+            throw SnapshotTooOld.error();
         }
     }
 

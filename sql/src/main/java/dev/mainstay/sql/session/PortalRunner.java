@@ -1,7 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.ast.Statement;
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.PgType;
@@ -14,28 +14,28 @@ final class PortalRunner {
 
     private static final int ATTEMPTS = 10;
 
-    private final Context context;
-    private final Client client;
-    private final Compiler compiler;
-    private final Runner runner;
+    private final SessionContext context;
+    private final SessionClient client;
+    private final StatementCompiler compiler;
+    private final StatementDispatcher runner;
 
     /// What ran since the last Sync, if it was one portal only; else null.
     private @Nullable Attempt attempt;
 
     private int executions;
 
-    /// @param endings see [Context#endings]
+    /// @param endings see [SessionContext#endings]
     private record Attempt(Portal portal, long max, long position, int endings) {}
 
-    PortalRunner(Context context, Compiler compiler) {
+    PortalRunner(SessionContext context) {
         this.context = context;
         this.client = context.client;
-        this.compiler = compiler;
-        this.runner = new Runner(context, compiler);
+        this.compiler = context.compiler;
+        this.runner = context.dispatcher;
     }
 
     /// Runs a statement of a simple Query.
-    void runNow(Source source, boolean isLast) {
+    void runNow(StatementSource source, boolean isLast) {
         var statement = source.statement();
         Session.checkNotFailed(context, statement);
         boolean isAlone =
@@ -70,7 +70,7 @@ final class PortalRunner {
         return error.state() == SqlState.T_R_SERIALIZATION_FAILURE;
     }
 
-    private String runOnce(Source source, boolean isEnd) {
+    private String runOnce(StatementSource source, boolean isEnd) {
         context.block.start(context.env.statementMicros());
         var timeout = context.supervision.startTimeout();
         String tag;
@@ -96,14 +96,14 @@ final class PortalRunner {
     }
 
     /// For `pg_stat_statements`, of a statement that has come to its end.
-    private void count(Source source, long nanos, long rows) {
-        if (context.node.catalog().hasExtension(BuiltIn.STATEMENT_STATISTICS)) {
+    private void count(StatementSource source, long nanos, long rows) {
+        if (context.node.catalog().hasExtension(BuiltInObjects.STATEMENT_STATISTICS)) {
             var kind = context.engine().kindOf(source);
             context.node.counters().statements.add(context.state.currentRole(), kind, nanos, rows);
         }
     }
 
-    private long send(Running running) {
+    private long send(RunningStatement running) {
         var columns = running.columns();
         var rows = running.rows();
         long count = 0;
@@ -133,7 +133,7 @@ final class PortalRunner {
             String name,
             NamedStatements.Named named,
             String statement,
-            Arguments arguments,
+            BoundArguments arguments,
             short[] formats) {
         var compiled = named.compiled;
         if (!compiled.isEmpty()) {
@@ -171,7 +171,7 @@ final class PortalRunner {
         context.portals.add(portal);
     }
 
-    private static void checkFormats(Compiled compiled, short[] formats) {
+    private static void checkFormats(CompiledStatement compiled, short[] formats) {
         int columns = compiled.columns() == null ? 0 : compiled.columns().size();
         if (formats.length > 1 && formats.length != columns) {
             throw violation(
@@ -187,7 +187,7 @@ final class PortalRunner {
         return new SqlException(SqlState.PROTOCOL_VIOLATION, message);
     }
 
-    private @Nullable Object[] read(Compiled compiled, Arguments arguments) {
+    private @Nullable Object[] read(CompiledStatement compiled, BoundArguments arguments) {
         var types = compiled.parameterTypes();
         if (types.isEmpty()) {
             return Session.NO_ARGUMENTS;

@@ -3,7 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.service.Backend;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

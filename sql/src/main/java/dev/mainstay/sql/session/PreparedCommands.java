@@ -14,25 +14,26 @@ import java.util.List;
 /// PREPARE, EXECUTE and DEALLOCATE.
 final class PreparedCommands {
 
-    private final Context context;
-    private final Compiler compiler;
-    private final Runner runner;
+    private final SessionContext context;
+    private final StatementCompiler compiler;
+    private final StatementDispatcher runner;
 
-    PreparedCommands(Context context, Compiler compiler, Runner runner) {
+    PreparedCommands(
+            SessionContext context, StatementCompiler compiler, StatementDispatcher runner) {
         this.context = context;
         this.compiler = compiler;
         this.runner = runner;
     }
 
-    Running prepare(PrepareStmt statement, Source source) {
+    RunningStatement prepare(PrepareStmt statement, StatementSource source) {
         context.statements.checkFree(statement.name());
         var inner =
-                new Source(
+                new StatementSource(
                         source.text(),
                         new RawStmt(statement.query(), source.raw().from(), source.raw().to()));
         var compiled = compiler.compile(inner, types(statement.argtypes()));
         context.statements.add(statement.name(), compiled, true);
-        return Running.done("PREPARE");
+        return RunningStatement.done("PREPARE");
     }
 
     private List<Integer> types(List<TypeName> names) {
@@ -47,7 +48,7 @@ final class PreparedCommands {
         return types;
     }
 
-    Running execute(ExecuteStmt statement, Source source) {
+    RunningStatement execute(ExecuteStmt statement, StatementSource source) {
         var named = context.statements.get(statement.name());
         if (!statement.params().stream().allMatch(Expression.AConst.class::isInstance)) {
             // The arguments may read anything.
@@ -77,7 +78,7 @@ final class PreparedCommands {
         return runner.start(named.compiled, arguments);
     }
 
-    Running deallocate(DeallocateStmt statement) {
+    RunningStatement deallocate(DeallocateStmt statement) {
         var name = statement.name();
         if (name == null) {
             context.statements.clear();
@@ -85,6 +86,6 @@ final class PreparedCommands {
             context.statements.get(name);
             context.statements.remove(name);
         }
-        return Running.done(CommandTag.of(statement));
+        return RunningStatement.done(CommandTag.of(statement));
     }
 }

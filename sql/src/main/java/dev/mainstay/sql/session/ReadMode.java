@@ -1,13 +1,13 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.setting.LogPosition;
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.setting.LsnSetting;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Recency;
 import java.util.Locale;
 
 /// How new a session's snapshots must be, by `ha.read_mode` and its related settings.
 final class ReadMode {
-    private final Settings settings;
+    private final SessionSettings settings;
     private Recency recency = Recency.STRICT;
 
     /// The changes of settings that `recency` knows, and the role for which it was made.
@@ -15,7 +15,7 @@ final class ReadMode {
 
     private boolean wasLocal;
 
-    ReadMode(Settings settings) {
+    ReadMode(SessionSettings settings) {
         this.settings = settings;
     }
 
@@ -30,7 +30,7 @@ final class ReadMode {
                             settings.number("ha.max_staleness"),
                             Recency.WhenStale.valueOf(
                                     settings.get("ha.stale_action").toUpperCase(Locale.ROOT)),
-                            LogPosition.parse(settings.get("ha.min_lsn")));
+                            LsnSetting.parse(settings.get("ha.min_lsn")));
         }
         return recency;
     }

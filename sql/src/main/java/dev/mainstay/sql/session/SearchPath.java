@@ -1,8 +1,8 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.BuiltIn;
-import dev.mainstay.sql.catalog.Snapshot;
-import dev.mainstay.sql.function.catalog.AccessControl;
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.setting.NameList;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 /// `pg_catalog` first where they are not named.
 final class SearchPath {
 
-    private final Context context;
+    private final SessionContext context;
 
     /// The last answer holds as long as neither the catalog nor a setting changes.
-    private @Nullable Snapshot from;
+    private @Nullable CatalogSnapshot from;
 
-    private @Nullable Snapshot applied;
+    private @Nullable CatalogSnapshot applied;
     private int changes = -1;
     private int role;
 
-    SearchPath(Context context) {
+    SearchPath(SessionContext context) {
         this.context = context;
     }
 
-    Snapshot apply(Snapshot snapshot) {
+    CatalogSnapshot apply(CatalogSnapshot snapshot) {
         var known = applied;
         if (known == null
                 || !snapshot.equals(from)
@@ -40,7 +40,7 @@ final class SearchPath {
         return known;
     }
 
-    private Snapshot resolve(Snapshot snapshot) {
+    private CatalogSnapshot resolve(CatalogSnapshot snapshot) {
         var names = NameList.parse(context.settings.get("search_path"));
         var path = new ArrayList<Integer>();
         int temporary = context.catalog.temporaryNamespace();
@@ -55,8 +55,8 @@ final class SearchPath {
                 creation = creation == 0 ? schema : creation;
             }
         }
-        if (!path.contains(BuiltIn.PG_CATALOG)) {
-            path.addFirst(BuiltIn.PG_CATALOG);
+        if (!path.contains(BuiltInObjects.PG_CATALOG)) {
+            path.addFirst(BuiltInObjects.PG_CATALOG);
         }
         if (temporary != 0 && !path.contains(temporary)) {
             path.addFirst(temporary);
@@ -64,7 +64,7 @@ final class SearchPath {
         return snapshot.withSearchPath(path, creation);
     }
 
-    private int find(Snapshot snapshot, String name) {
+    private int find(CatalogSnapshot snapshot, String name) {
         int oid = context.state.currentRole();
         var user = snapshot.role(oid);
         var schema = snapshot.namespace(name.equals("$user") && user != null ? user.name() : name);

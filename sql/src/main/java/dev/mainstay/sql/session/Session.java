@@ -1,5 +1,6 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
 import dev.mainstay.sql.ast.SessionStmt.TransactionStmt;
 import dev.mainstay.sql.ast.Statement;
@@ -7,10 +8,10 @@ import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.Rights;
-import dev.mainstay.sql.function.session.Backends;
+import dev.mainstay.sql.kind.AclPrivilege;
 import dev.mainstay.sql.memory.NodeHeap;
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.service.Backends;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
 import java.util.Map;
@@ -25,25 +26,25 @@ public final class Session implements AutoCloseable {
 
     static final @Nullable Object[] NO_ARGUMENTS = {};
 
-    private final Context context;
-    private final Client client;
-    private final Compiler compiler;
+    private final SessionContext context;
+    private final SessionClient client;
+    private final StatementCompiler compiler;
     private final PortalRunner portals;
-    private final Activities activity;
+    private final SessionActivity activity;
 
-    Session(Context context) {
+    Session(SessionContext context) {
         this.context = context;
         this.client = context.client;
-        this.compiler = new Compiler(context);
-        this.portals = new PortalRunner(context, compiler);
-        this.activity = new Activities(context);
+        this.compiler = context.compiler;
+        this.portals = new PortalRunner(context);
+        this.activity = new SessionActivity(context);
     }
 
     public int processId() {
         return context.processId;
     }
 
-    public Settings settings() {
+    public SessionSettings settings() {
         return context.settings;
     }
 
@@ -52,7 +53,7 @@ public final class Session implements AutoCloseable {
     /// @param said by its client
     public void begin(CatalogView catalog, Role role, Map<String, String> said) {
         checkAdmitted(catalog, role);
-        FirstSettings.give(context.settings, catalog, role, client);
+        InitialSettings.give(context.settings, catalog, role, client);
         try {
             context.state.checkRole(catalog, context.settings.get("role"));
         } catch (SqlException e) {
@@ -81,7 +82,8 @@ public final class Session implements AutoCloseable {
                     SqlState.TOO_MANY_CONNECTIONS,
                     "too many connections for role \"" + role.name() + "\"");
         }
-        if (!new Rights(catalog, role).has(Rights.DATABASE, 'c', false)) {
+        if (!new RolePrivileges(catalog, role)
+                .has(RolePrivileges.DATABASE, AclPrivilege.CONNECT, false)) {
             throw new SqlException(
                             SqlState.INSUFFICIENT_PRIVILEGE,
                             "permission denied for database \"" + context.login.database() + "\"")
@@ -94,7 +96,7 @@ public final class Session implements AutoCloseable {
         return context.env.formats();
     }
 
-    public Inbox inbox() {
+    public NotificationQueue inbox() {
         return context.inbox;
     }
 
@@ -150,7 +152,7 @@ public final class Session implements AutoCloseable {
                     "cannot insert multiple commands into a prepared statement");
         }
         if (sources.isEmpty()) {
-            context.statements.add(name, Compiled.EMPTY, false);
+            context.statements.add(name, CompiledStatement.EMPTY, false);
             return;
         }
         var source = sources.getFirst();
@@ -159,25 +161,26 @@ public final class Session implements AutoCloseable {
         context.statements.add(name, compiler.compile(source, types), false);
     }
 
-    /// @param formats of the result's columns; see [Client#row]
-    public void bind(String portal, String statement, Arguments arguments, short[] formats) {
+    /// @param formats of the result's columns; see [SessionClient#row]
+    public void bind(String portal, String statement, BoundArguments arguments, short[] formats) {
         activity.run(null);
         var named = context.statements.get(statement);
         context.supervision.runTimed(
                 () -> portals.bind(portal, named, statement, arguments, formats));
     }
 
-    public Described describeStatement(String name) {
+    public StatementDescription describeStatement(String name) {
         var compiled = context.statements.get(name).compiled;
         if (compiled.columns() != null) {
             checkNotFailed(context, compiled.source().statement());
         }
-        return new Described(compiled.parameterTypes(), compiled.columns(), Running.TEXT);
+        return new StatementDescription(
+                compiled.parameterTypes(), compiled.columns(), RunningStatement.TEXT);
     }
 
-    public Described describePortal(String name) {
+    public StatementDescription describePortal(String name) {
         var portal = context.portals.get(name, "portal");
-        return new Described(List.of(), portal.columns(), portal.formats);
+        return new StatementDescription(List.of(), portal.columns(), portal.formats);
     }
 
     /// @param max how many rows, 0 for all
@@ -269,9 +272,9 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /// See [Oversight].
+    /// See [SessionWatchdog].
     void oversee(CatalogView catalog) {
-        var oversight = new Oversight(context);
+        var oversight = new SessionWatchdog(context);
         if (oversight.mustEnd(catalog)) {
             terminate();
         } else {
@@ -286,7 +289,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    void addTo(Activities.Times times) {
+    void addTo(SessionActivity.Times times) {
         activity.addTo(times);
     }
 
@@ -304,7 +307,7 @@ public final class Session implements AutoCloseable {
         return activity.now();
     }
 
-    static void checkNotFailed(Context context, @Nullable Statement statement) {
+    static void checkNotFailed(SessionContext context, @Nullable Statement statement) {
         if (context.block.state() == TransactionBlock.State.FAILED && !isExit(statement)) {
             throw new SqlException(
                     SqlState.IN_FAILED_SQL_TRANSACTION,
@@ -336,7 +339,7 @@ public final class Session implements AutoCloseable {
             return;
         }
         try {
-            context.block.start(Clock.micros());
+            context.block.start(SessionClock.micros());
             TemporarySchema.drop(context);
             if (isFirst) {
                 TemporarySchema.dropLeftovers(context);

@@ -2,22 +2,21 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.Notice;
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.RoutineCalls;
+import dev.mainstay.sql.function.TriggerCalls;
+import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.SessionServices;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.Formats;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// The session as functions see it.
 final class SessionEnv implements Env {
 
-    private final Context context;
+    private final SessionContext context;
     private final SearchPath path;
-    private final List<Object> services = new ArrayList<>();
 
     private SplittableRandom random = new SplittableRandom();
     private @Nullable Transaction transaction;
@@ -31,14 +30,9 @@ final class SessionEnv implements Env {
     private @Nullable Formats plainFormats;
     private @Nullable Formats formats;
 
-    SessionEnv(Context context) {
+    SessionEnv(SessionContext context) {
         this.context = context;
         this.path = new SearchPath(context);
-    }
-
-    /// What functions of this session find by [#service].
-    void offer(Collection<?> found) {
-        services.addAll(found);
     }
 
     void begin(Transaction present) {
@@ -121,13 +115,23 @@ final class SessionEnv implements Env {
     }
 
     @Override
-    public <T> T service(Class<T> type) {
-        for (var service : services) {
-            if (type.isInstance(service)) {
-                return type.cast(service);
-            }
-        }
-        throw SqlException.unsupported(type.getSimpleName());
+    public SessionServices session() {
+        return context.sessionServices;
+    }
+
+    @Override
+    public EngineServices engine() {
+        return context.engineServices;
+    }
+
+    @Override
+    public RoutineCalls routines() {
+        return context.dispatcher.routines();
+    }
+
+    @Override
+    public TriggerCalls triggers() {
+        return context.dispatcher.routines();
     }
 
     @Override

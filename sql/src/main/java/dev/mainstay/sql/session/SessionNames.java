@@ -1,6 +1,6 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.analyze.CatalogNames;
+import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.execute.expression.DomainGuard;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.type.ObjectNames;
@@ -25,11 +25,11 @@ final class SessionNames implements ObjectNames {
 
     @Override
     public long oid(int type, String name) {
-        return new CatalogNames(env.catalog()).oid(type, name);
+        return new RegTypeNames(env.catalog()).oid(type, name);
     }
 
     @Override
     public String name(int type, long oid) {
-        return new CatalogNames(env.catalog()).name(type, oid);
+        return new RegTypeNames(env.catalog()).name(type, oid);
     }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Database;
 
 /// Whether a session is a primary's or a standby's, by the role of its node, `ha.route` and
@@ -12,7 +12,7 @@ import dev.mainstay.sql.txn.Database;
 final class SessionRole {
 
     private final Database database;
-    private final Settings settings;
+    private final SessionSettings settings;
 
     /// Whether the node has led at some time during this session. Volatile: set by the thread that
     /// sees it first, and never reset.
@@ -22,7 +22,7 @@ final class SessionRole {
     /// another thread than that method.
     private volatile boolean didLead;
 
-    SessionRole(Database database, Settings settings) {
+    SessionRole(Database database, SessionSettings settings) {
         this.database = database;
         this.settings = settings;
         didLead = !database.isStandby();

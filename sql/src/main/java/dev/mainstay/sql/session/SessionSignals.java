@@ -5,22 +5,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.session.Cluster;
-import dev.mainstay.sql.function.session.Signals;
+import dev.mainstay.sql.service.BackendSignals;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Cancels and ends sessions of any member, by PostgreSQL's rules of who may. The node of the one
 /// who asks decides that; the other node takes its word.
-final class SessionSignals implements Signals {
+final class SessionSignals implements BackendSignals {
 
     /// The role `pg_signal_backend`.
     private static final int SIGNAL_BACKEND = 4200;
 
-    private final Context context;
+    private final SessionContext context;
 
-    SessionSignals(Context context) {
+    SessionSignals(SessionContext context) {
         this.context = context;
     }
 
@@ -39,7 +38,7 @@ final class SessionSignals implements Signals {
         if (member == null) {
             return SessionViews.answer(context.node, question);
         }
-        var told = context.env.service(Cluster.class).askSessions(member, question.getBytes(UTF_8));
+        var told = context.env.engine().cluster().askSessions(member, question.getBytes(UTF_8));
         if (told.length == 0) {
             throw new SqlException(
                     SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

@@ -1,17 +1,17 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.analyze.CatalogNames;
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.catalog.AccessControl;
-import dev.mainstay.sql.function.catalog.Rights;
-import dev.mainstay.sql.function.session.Backend;
-import dev.mainstay.sql.function.session.Cluster;
-import dev.mainstay.sql.setting.LogPosition;
+import dev.mainstay.sql.service.Backend;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.setting.LsnSetting;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
-import dev.mainstay.sql.setting.Settings;
 import dev.mainstay.sql.type.ObjectNames;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Who the session is and what follows from its state: roles, and the parameters that are more than
 /// a text.
-final class SessionState implements Backend, Settings.Session {
+final class SessionState implements Backend, SessionSettings.Session {
 
     private static final String NONE = "none";
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
@@ -30,7 +30,7 @@ final class SessionState implements Backend, Settings.Session {
     private static final List<String> LEVELS =
             List.of("off", "local", "remote_write", "on", "remote_apply");
 
-    private final Context context;
+    private final SessionContext context;
     private final ObjectNames names = new Names();
 
     /// A role as it was when the session became it. The parameters hold names, which may come to
@@ -52,7 +52,7 @@ final class SessionState implements Backend, Settings.Session {
     /// See [#restoreRole].
     private boolean isRestoring;
 
-    SessionState(Context context) {
+    SessionState(SessionContext context) {
         this.context = context;
         this.signedOn = new Taken(context.loginRole, context.login.isSuperuser());
     }
@@ -117,7 +117,7 @@ final class SessionState implements Backend, Settings.Session {
     public boolean isMemberOf(int other) {
         var catalog = context.env.latestCatalog();
         var role = catalog.role(currentRole());
-        return role != null && new Rights(catalog, role).isMemberOf(other);
+        return role != null && new RolePrivileges(catalog, role).isMemberOf(other);
     }
 
     @Override
@@ -251,12 +251,12 @@ final class SessionState implements Backend, Settings.Session {
 
         @Override
         public long oid(int type, String name) {
-            return new CatalogNames(context.view()).oid(type, name);
+            return new RegTypeNames(context.view()).oid(type, name);
         }
 
         @Override
         public String name(int type, long oid) {
-            return new CatalogNames(context.view()).name(type, oid);
+            return new RegTypeNames(context.view()).name(type, oid);
         }
     }
 
@@ -271,13 +271,13 @@ final class SessionState implements Backend, Settings.Session {
             case "transaction_deferrable" -> onOff(context.block.modes().isDeferrable());
             case "seed" -> "unavailable";
             case "primary_conninfo" -> primary();
-            case "ha.last_commit_lsn" -> LogPosition.show(context.block.committedLsn());
+            case "ha.last_commit_lsn" -> LsnSetting.show(context.block.committedLsn());
             default -> null;
         };
     }
 
     private String primary() {
-        var leader = isInRecovery() ? context.env.service(Cluster.class).leaderAddress() : null;
+        var leader = isInRecovery() ? context.env.engine().cluster().leaderAddress() : null;
         return leader == null ? "" : Cluster.Addresses.connectionText(leader);
     }
 
@@ -400,7 +400,7 @@ final class SessionState implements Backend, Settings.Session {
         }
         var wanted = role(catalog, name);
         var user = catalog.role(sessionRole());
-        if (user == null || !new Rights(catalog, user).mayBecome(wanted.oid())) {
+        if (user == null || !new RolePrivileges(catalog, user).mayBecome(wanted.oid())) {
             throw denied("permission denied to set role \"" + name + "\"");
         }
         roles.put(name, new Taken(wanted.oid(), wanted.isSuperuser()));

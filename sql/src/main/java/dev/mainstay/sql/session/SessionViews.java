@@ -1,15 +1,13 @@
 package dev.mainstay.sql.session;
 
-import dev.mainstay.sql.catalog.BuiltIn;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
-import dev.mainstay.sql.catalog.system.ServerRows;
 import dev.mainstay.sql.execute.store.SpillFile;
-import dev.mainstay.sql.function.catalog.Rights;
-import dev.mainstay.sql.function.session.Backends.Activity;
-import dev.mainstay.sql.function.session.Cluster;
-import dev.mainstay.sql.function.session.TableActivity;
-import dev.mainstay.sql.function.session.TableActivity.Kind;
+import dev.mainstay.sql.service.Backends.Activity;
+import dev.mainstay.sql.service.ServerRows;
+import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Numeric;
 import dev.mainstay.sql.type.Oids;
@@ -37,9 +35,9 @@ final class SessionViews implements ServerRows {
 
     private static final String RESET = "stats_reset";
 
-    private final Context context;
+    private final SessionContext context;
 
-    SessionViews(Context context) {
+    SessionViews(SessionContext context) {
         this.context = context;
     }
 
@@ -128,7 +126,7 @@ final class SessionViews implements ServerRows {
     /// The rows of all members. One that does not answer has a row without anything else.
     private List<Map<String, @Nullable Object>> ofAll(String relation) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
-        var cluster = context.env.service(Cluster.class);
+        var cluster = context.env.engine().cluster();
         var answers = cluster.askSessions(relation.getBytes(StandardCharsets.UTF_8));
         answers.forEach((member, told) -> {
             var known = told.length == 0 ? List.of(noRow()) : MemberRows.decode(told);
@@ -154,7 +152,7 @@ final class SessionViews implements ServerRows {
 
     private static Map<String, @Nullable Object> row(Activity session) {
         var row = new HashMap<String, @Nullable Object>();
-        row.put("datid", (long) BuiltIn.DATABASE);
+        row.put("datid", (long) BuiltInObjects.DATABASE);
         row.put("datname", session.database());
         row.put("pid", session.processId());
         row.put("usesysid", Integer.toUnsignedLong(session.role()));
@@ -178,7 +176,7 @@ final class SessionViews implements ServerRows {
     private List<Map<String, @Nullable Object>> completed(
             List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
-        var rights = self == null ? null : new Rights(context.view(), self);
+        var rights = self == null ? null : new RolePrivileges(context.view(), self);
         boolean seesAll = rights != null && rights.isMemberOf(READ_ALL_STATS);
         for (var row : rows) {
             var role = roleOf(row, context.view());
@@ -207,12 +205,12 @@ final class SessionViews implements ServerRows {
     /// What others' statements say is for those who may see their sessions.
     private List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
-        var rights = self == null ? null : new Rights(context.view(), self);
+        var rights = self == null ? null : new RolePrivileges(context.view(), self);
         for (var row : rows) {
             if (!row.containsKey("query")) {
                 continue;
             }
-            row.put("dbid", (long) BuiltIn.DATABASE);
+            row.put("dbid", (long) BuiltInObjects.DATABASE);
             boolean isOwn =
                     rights != null
                             && row.get("userid") instanceof Long role
@@ -246,12 +244,12 @@ final class SessionViews implements ServerRows {
         var counters = context.node.counters();
         var times = context.node.times();
         var row = new HashMap<String, @Nullable Object>();
-        row.put("datid", (long) BuiltIn.DATABASE);
-        row.put("datname", BuiltIn.DATABASE_NAME);
+        row.put("datid", (long) BuiltInObjects.DATABASE);
+        row.put("datname", BuiltInObjects.DATABASE_NAME);
         row.put("numbackends", context.node.open().size());
         row.put("xact_commit", counters.commits.sum());
         row.put("xact_rollback", counters.rollbacks.sum());
-        var tables = context.env.service(TableActivity.class);
+        var tables = context.env.engine().activity();
         row.put(RESET, started());
         row.put("tup_returned", tables.total(Kind.READ) + tables.total(Kind.FETCHED));
         row.put("tup_fetched", tables.total(Kind.FETCHED));
@@ -275,8 +273,8 @@ final class SessionViews implements ServerRows {
     private List<Map<String, @Nullable Object>> conflicts() {
         return List.of(
                 Map.of(
-                        "datid", (long) BuiltIn.DATABASE,
-                        "datname", BuiltIn.DATABASE_NAME,
+                        "datid", (long) BuiltInObjects.DATABASE,
+                        "datname", BuiltInObjects.DATABASE_NAME,
                         "confl_tablespace", 0L,
                         "confl_lock", 0L,
                         "confl_snapshot", context.node.counters().oldSnapshots.sum(),

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.session;
 
+import dev.mainstay.sql.catalog.CatalogSnapshot;
 import dev.mainstay.sql.catalog.CatalogStore;
 import dev.mainstay.sql.catalog.SessionCatalog;
-import dev.mainstay.sql.catalog.Snapshot;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.session.Backends;
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.service.Backends;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private final CatalogStore catalog;
     private final int node;
     private final int limit;
-    private final Broadcast broadcast;
+    private final NotificationBroadcast broadcast;
 
     /// Begins anywhere, so that numbers from before a restart do not come again at once.
     private final AtomicInteger sequence =
@@ -40,15 +40,15 @@ public final class Sessions implements Backends, AutoCloseable {
 
     private final Map<Integer, Session> open = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor timer;
-    private final long startMicros = Clock.micros();
-    private final Counters counters = new Counters();
-    private final Written written = new Written();
+    private final long startMicros = SessionClock.micros();
+    private final DatabaseCounters counters = new DatabaseCounters();
+    private final LsnTimeline written = new LsnTimeline();
 
     /// @param node its number in the cluster, 0 to 2047
     /// @param limit how many sessions there may be
     public Sessions(Database database, CatalogStore catalog, Engine engine, int node, int limit) {
         this.database = database;
-        this.broadcast = new Broadcast(database.feed());
+        this.broadcast = new NotificationBroadcast(database.feed());
         this.engine = engine;
         this.catalog = catalog;
         this.node = node;
@@ -69,7 +69,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// Opens a session for a user who has proven to be one. 53300 if there are too many.
-    public Session open(Login login, Client client) {
+    public Session open(Login login, SessionClient client) {
         if (open.size() >= limit) {
             throw new SqlException(
                     SqlState.TOO_MANY_CONNECTIONS, "sorry, too many clients already");
@@ -79,7 +79,7 @@ public final class Sessions implements Backends, AutoCloseable {
             int number = sequence.incrementAndGet() & ((1 << SEQUENCE_BITS) - 1);
             int processId = node << SEQUENCE_BITS | number;
             if (number != 0 && !open.containsKey(processId)) {
-                var session = new Session(new Context(this, processId, login, role, client));
+                var session = new Session(new SessionContext(this, processId, login, role, client));
                 open.put(processId, session);
                 counters.sessions.increment();
                 return session;
@@ -115,7 +115,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// The catalog as a new transaction sees it, for those who have no session yet.
-    public Snapshot look() {
+    public CatalogSnapshot look() {
         var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
         try {
             transaction.beginStatement(false);
@@ -137,11 +137,11 @@ public final class Sessions implements Backends, AutoCloseable {
         return catalog;
     }
 
-    Counters counters() {
+    DatabaseCounters counters() {
         return counters;
     }
 
-    Broadcast broadcast() {
+    NotificationBroadcast broadcast() {
         return broadcast;
     }
 
@@ -158,7 +158,7 @@ public final class Sessions implements Backends, AutoCloseable {
         open.values().forEach(session -> session.followRole(leads));
     }
 
-    /// To be called now and then, by one thread that may block; see [Oversight].
+    /// To be called now and then, by one thread that may block; see [SessionWatchdog].
     public void oversee() {
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
@@ -169,14 +169,14 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// For the thread of [#oversee].
-    Written written() {
+    LsnTimeline written() {
         return written;
     }
 
     /// What an integer parameter is for this node, in its own unit.
     public long setting(String name) {
         look();
-        return Settings.number(name, catalog.system());
+        return SessionSettings.number(name, catalog.system());
     }
 
     /// How long open transactions may go on when this node stops.
@@ -188,7 +188,7 @@ public final class Sessions implements Backends, AutoCloseable {
                 // Then what was known last counts.
             }
         }
-        return Duration.ofMillis(Settings.number("ha.drain_timeout", catalog.system()));
+        return Duration.ofMillis(SessionSettings.number("ha.drain_timeout", catalog.system()));
     }
 
     ScheduledThreadPoolExecutor timer() {
@@ -206,7 +206,7 @@ public final class Sessions implements Backends, AutoCloseable {
     }
 
     /// How all sessions until now have spent their time.
-    Activities.Times times() {
+    SessionActivity.Times times() {
         var times = counters.pastTimes();
         open.values().forEach(session -> session.addTo(times));
         return times;

@@ -20,25 +20,25 @@ import org.jspecify.annotations.Nullable;
 /// SET, RESET and SHOW.
 final class SettingCommands {
 
-    private final Context context;
+    private final SessionContext context;
 
-    SettingCommands(Context context) {
+    SettingCommands(SessionContext context) {
         this.context = context;
     }
 
-    static List<Column> columns(VariableShowStmt show) {
+    static List<ResultColumn> columns(VariableShowStmt show) {
         var text = Types.get(Oids.TEXT);
         if (show.name().equals("all")) {
             return List.of(
-                    new Column("name", text),
-                    new Column("setting", text),
-                    new Column("description", text));
+                    new ResultColumn("name", text),
+                    new ResultColumn("setting", text),
+                    new ResultColumn("description", text));
         }
         var setting = SettingList.find(show.name());
-        return List.of(new Column(setting == null ? show.name() : setting.name(), text));
+        return List.of(new ResultColumn(setting == null ? show.name() : setting.name(), text));
     }
 
-    Running show(VariableShowStmt show) {
+    RunningStatement show(VariableShowStmt show) {
         var rows = new ArrayList<@Nullable Object[]>();
         if (show.name().equals("all")) {
             for (var setting : SettingList.shown()) {
@@ -63,10 +63,10 @@ final class SettingCommands {
             }
             rows.add(new @Nullable Object[] {value});
         }
-        return Running.of(columns(show), rows.iterator(), "SHOW");
+        return RunningStatement.of(columns(show), rows.iterator(), "SHOW");
     }
 
-    Running set(VariableSetStmt statement) {
+    RunningStatement set(VariableSetStmt statement) {
         boolean isAlone =
                 !context.block.isOpen() && !context.isOneOfMany && !context.isInFunction();
         if (statement.isLocal() && isAlone) {
@@ -83,7 +83,7 @@ final class SettingCommands {
             case RESET_ALL -> context.settings.resetAll();
             case MULTI -> setModes(name, statement);
         }
-        return Running.done(CommandTag.of(statement));
+        return RunningStatement.done(CommandTag.of(statement));
     }
 
     private static List<String> texts(String name, List<Expression> arguments) {

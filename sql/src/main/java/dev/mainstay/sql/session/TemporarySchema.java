@@ -11,6 +11,7 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableRef.RangeVar;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.kind.Persistence;
 import java.util.List;
 
 /// The session's temporary tables and whatever else goes with it.
@@ -22,7 +23,7 @@ final class TemporarySchema {
 
     /// Whether a statement makes or changes nothing but temporary tables: then a standby's session
     /// may do it too.
-    static boolean isAllThatChanges(Context context, Statement statement) {
+    static boolean isAllThatChanges(SessionContext context, Statement statement) {
         return switch (statement) {
             case TableStmt.CreateStmt create -> isTemporary(create.relation());
             case TableStmt.CreateTableAsStmt create -> isTemporary(create.into().rel());
@@ -47,11 +48,12 @@ final class TemporarySchema {
     }
 
     private static boolean isTemporary(RangeVar relation) {
-        return relation.relpersistence() == 't' || "pg_temp".equals(relation.schemaname());
+        return relation.relpersistence() == Persistence.TEMPORARY
+                || "pg_temp".equals(relation.schemaname());
     }
 
     /// Temporary ones hide others of the same name.
-    private static boolean exists(Context context, String name) {
+    private static boolean exists(SessionContext context, String name) {
         int schema = context.catalog.temporaryNamespace();
         if (schema == 0) {
             return false;
@@ -62,7 +64,7 @@ final class TemporarySchema {
     }
 
     /// ON COMMIT of the tables that have it.
-    static void finish(Context context) {
+    static void finish(SessionContext context) {
         if (context.catalog.endings().isEmpty() || context.block.begun() == null) {
             return;
         }
@@ -82,7 +84,7 @@ final class TemporarySchema {
 
     /// Drops what sessions left behind when this node went down, as part of the present
     /// transaction.
-    static void dropLeftovers(Context context) {
+    static void dropLeftovers(SessionContext context) {
         context.beginStatement(true);
         var left = context.view().namespaces().stream().filter(s -> isLeft(context, s)).toList();
         for (var schema : left) {
@@ -91,7 +93,7 @@ final class TemporarySchema {
         }
     }
 
-    private static boolean isLeft(Context context, Namespace schema) {
+    private static boolean isLeft(SessionContext context, Namespace schema) {
         var name = schema.name();
         if (!name.startsWith(PREFIX)) {
             return false;
@@ -103,7 +105,7 @@ final class TemporarySchema {
     }
 
     /// Drops all of it, as part of the present transaction. Does not say what it dropped.
-    static void drop(Context context) {
+    static void drop(SessionContext context) {
         int oid = context.catalog.temporaryNamespace();
         if (oid == 0) {
             return;
@@ -118,7 +120,8 @@ final class TemporarySchema {
                 new DropStmt(ObjectType.SCHEMA, List.of(name), DropBehavior.CASCADE, true, false);
         context.env.setQuiet(true);
         try {
-            context.engine().define(new Source("", new RawStmt(statement, 0, 0)), context.work());
+            context.engine()
+                    .define(new StatementSource("", new RawStmt(statement, 0, 0)), context.work());
         } finally {
             context.env.setQuiet(false);
             context.env.forgetCatalog();

@@ -2,12 +2,12 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.Settings;
-import dev.mainstay.sql.txn.Attempt;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.EarlyCommits;
-import dev.mainstay.sql.txn.Proof;
+import dev.mainstay.sql.txn.IdempotentAttempt;
+import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.SessionAsyncCommits;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
@@ -45,11 +45,11 @@ final class TransactionBlock {
     record Modes(String isolation, boolean isReadOnly, boolean isDeferrable) {}
 
     private final Database database;
-    private final Settings settings;
+    private final SessionSettings settings;
     private final SessionRole role;
 
     private final SessionLocks session;
-    private final HeldLocks advisory;
+    private final HeldAdvisoryLocks advisory;
     private final List<Savepoint> savepoints = new ArrayList<>();
 
     /// Volatile, because others may cancel it.
@@ -58,7 +58,7 @@ final class TransactionBlock {
     private State state = State.IDLE;
 
     /// See [#repeat].
-    private @Nullable Attempt attempt;
+    private @Nullable IdempotentAttempt attempt;
 
     private Modes modes = new Modes("read committed", false, false);
     private long startMicros;
@@ -71,7 +71,7 @@ final class TransactionBlock {
 
     private final ReadMode readMode;
 
-    private final EarlyCommits early = new EarlyCommits();
+    private final SessionAsyncCommits early = new SessionAsyncCommits();
 
     private long committedLsn;
     private boolean isUsed;
@@ -84,10 +84,10 @@ final class TransactionBlock {
 
     TransactionBlock(
             Database database,
-            Settings settings,
+            SessionSettings settings,
             SessionRole role,
             SessionLocks session,
-            HeldLocks advisory) {
+            HeldAdvisoryLocks advisory) {
         this.role = role;
         this.session = session;
         this.advisory = advisory;
@@ -159,13 +159,13 @@ final class TransactionBlock {
         return true;
     }
 
-    EarlyCommits early() {
+    SessionAsyncCommits early() {
         return early;
     }
 
     /// The view of a new statement. One that is kept may be needed by a later statement that reads,
     /// so it is always proven.
-    Transaction beginStatement(Proof proof) {
+    Transaction beginStatement(ReadProof proof) {
         var present = transaction();
         long timeout = settings.limits().lockTimeoutMillis();
         if (timeout != lockTimeoutMillis) {
@@ -182,9 +182,9 @@ final class TransactionBlock {
         }
         boolean isKept = level() != Isolation.READ_COMMITTED;
         boolean mayAssume =
-                proof == Proof.AT_COMMIT && !isKept && recency.mode() == Recency.Mode.STRICT;
+                proof == ReadProof.AT_COMMIT && !isKept && recency.mode() == Recency.Mode.STRICT;
         if (!mayAssume || !database.leaderSnapshots().beginStatement(present)) {
-            present.beginStatement(isKept || proof != Proof.NONE);
+            present.beginStatement(isKept || proof != ReadProof.NONE);
         }
 
         return present;
@@ -416,7 +416,7 @@ final class TransactionBlock {
     }
 
     /// Null if there is no key, or if a savepoint before it was returned to.
-    private @Nullable Attempt attempt() {
+    private @Nullable IdempotentAttempt attempt() {
         var present = attempt;
         return present != null && present.key().equals(settings.get("ha.idempotency_key"))
                 ? present
@@ -424,7 +424,7 @@ final class TransactionBlock {
     }
 
     /// @param hasty who commits without waiting for a majority; null for others
-    void commit(EarlyCommits.@Nullable Author hasty) {
+    void commit(SessionAsyncCommits.@Nullable Author hasty) {
         var present = attempt() == null ? transaction : transaction();
         try {
             if (present != null) {
@@ -441,7 +441,7 @@ final class TransactionBlock {
         }
     }
 
-    private void commit(Transaction present, EarlyCommits.@Nullable Author hasty) {
+    private void commit(Transaction present, SessionAsyncCommits.@Nullable Author hasty) {
         long timeout = settings.limits().commitTimeoutMillis();
         if (attempt() == null && (hasty != null || early.isUsed())) {
             database.commit(present, early, hasty, timeout);

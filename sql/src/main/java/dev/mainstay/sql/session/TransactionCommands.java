@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// BEGIN, COMMIT, savepoints and their like.
 final class TransactionCommands {
 
-    private final Context context;
+    private final SessionContext context;
 
-    TransactionCommands(Context context) {
+    TransactionCommands(SessionContext context) {
         this.context = context;
     }
 
-    Running run(TransactionStmt statement) {
+    RunningStatement run(TransactionStmt statement) {
         switch (statement.kind()) {
             case PREPARE, COMMIT_PREPARED, ROLLBACK_PREPARED ->
                     context.block.checkNotStandby(CommandTag.of(statement));
@@ -28,17 +28,17 @@ final class TransactionCommands {
             case COMMIT -> {
                 var tag = context.block.state() == TransactionBlock.State.FAILED;
                 end(statement, "COMMIT", !tag);
-                yield Running.done(tag ? "ROLLBACK" : "COMMIT");
+                yield RunningStatement.done(tag ? "ROLLBACK" : "COMMIT");
             }
             case ROLLBACK -> {
                 end(statement, "ROLLBACK", false);
-                yield Running.done("ROLLBACK");
+                yield RunningStatement.done("ROLLBACK");
             }
             case SAVEPOINT -> savepoint(name);
             case RELEASE -> {
                 checkBlock("RELEASE SAVEPOINT");
                 context.block.release(String.valueOf(name));
-                yield Running.done("RELEASE");
+                yield RunningStatement.done("RELEASE");
             }
             case ROLLBACK_TO -> rollbackTo(name);
             case PREPARE -> prepare(statement);
@@ -51,7 +51,7 @@ final class TransactionCommands {
         };
     }
 
-    private Running begin(TransactionStmt statement) {
+    private RunningStatement begin(TransactionStmt statement) {
         if (context.block.isOpen()) {
             context.warn(
                     SqlState.ACTIVE_SQL_TRANSACTION, "there is already a transaction in progress");
@@ -59,7 +59,7 @@ final class TransactionCommands {
             context.block.open();
         }
         set(statement.options());
-        return Running.done(CommandTag.of(statement));
+        return RunningStatement.done(CommandTag.of(statement));
     }
 
     /// The modes of BEGIN and of SET TRANSACTION.
@@ -89,26 +89,26 @@ final class TransactionCommands {
         }
     }
 
-    private Running savepoint(@Nullable String name) {
+    private RunningStatement savepoint(@Nullable String name) {
         checkBlock("SAVEPOINT");
         context.block.savepoint(
                 String.valueOf(name), context.portals.made(), context.listening.mark());
-        return Running.done("SAVEPOINT");
+        return RunningStatement.done("SAVEPOINT");
     }
 
-    private Running rollbackTo(@Nullable String name) {
+    private RunningStatement rollbackTo(@Nullable String name) {
         if (context.block.state() != TransactionBlock.State.FAILED) {
             checkBlock("ROLLBACK TO SAVEPOINT");
         }
         context.portals.rollbackTo(context.block.rollbackTo(String.valueOf(name)));
         context.env.forgetCatalog();
-        return Running.done("ROLLBACK");
+        return RunningStatement.done("ROLLBACK");
     }
 
-    private Running prepare(TransactionStmt statement) {
+    private RunningStatement prepare(TransactionStmt statement) {
         if (!context.block.isOpen()) {
             end(statement, "PREPARE TRANSACTION", false);
-            return Running.done("ROLLBACK");
+            return RunningStatement.done("ROLLBACK");
         }
         context.rollback();
         throw new SqlException(

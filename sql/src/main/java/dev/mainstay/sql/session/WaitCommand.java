@@ -4,7 +4,7 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.SessionStmt.WaitStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.setting.Settings;
+import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -23,23 +23,24 @@ import org.jspecify.annotations.Nullable;
 /// queries are paused or delayed.
 final class WaitCommand {
 
-    static final List<Column> COLUMNS = List.of(new Column("status", Types.get(Oids.TEXT)));
+    static final List<ResultColumn> COLUMNS =
+            List.of(new ResultColumn("status", Types.get(Oids.TEXT)));
 
     private static final long LOOK_NANOS = 500_000;
     private static final String PRIMARY = "primary_flush";
 
-    private final Context context;
+    private final SessionContext context;
 
     /// What is asked for.
     ///
     /// @param mode empty if it was not said
     private record Options(String mode, long timeoutMillis, boolean isThrowing) {}
 
-    WaitCommand(Context context) {
+    WaitCommand(SessionContext context) {
         this.context = context;
     }
 
-    Running run(WaitStmt statement) {
+    RunningStatement run(WaitStmt statement) {
         long target =
                 (Long) Types.get(Oids.PG_LSN).codec().parse(statement.lsn(), -1, Formats.DEFAULT);
         var options = options(statement.options());
@@ -55,7 +56,7 @@ final class WaitCommand {
         }
         var rows = new ArrayList<@Nullable Object[]>();
         rows.add(new @Nullable Object[] {await(target, options)});
-        return Running.of(COLUMNS, rows.iterator(), "WAIT");
+        return RunningStatement.of(COLUMNS, rows.iterator(), "WAIT");
     }
 
     private static Options options(List<DefElem> given) {
@@ -98,7 +99,7 @@ final class WaitCommand {
 
     private static long timeout(String text) {
         try {
-            return Settings.millis("timeout", text);
+            return SessionSettings.millis("timeout", text);
         } catch (SqlException e) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,

@@ -17,7 +17,7 @@ final class DateStyles {
         boolean isConflict = false;
         var words = NameList.parse(text);
         if (words == null) {
-            throw Reading.wrong(name, text).withDetail("List syntax is invalid.");
+            throw SettingValueParser.wrong(name, text).withDetail("List syntax is invalid.");
         }
         for (var word : words) {
             var newStyle = style(word);
@@ -37,7 +37,8 @@ final class DateStyles {
             }
         }
         if (isConflict) {
-            throw Reading.wrong(name, text).withDetail("Conflicting \"datestyle\" specifications.");
+            throw SettingValueParser.wrong(name, text)
+                    .withDetail("Conflicting \"datestyle\" specifications.");
         }
         var old = List.of(present.split(", ", -1));
         return (style.isEmpty() ? old.getFirst() : style)
@@ -46,7 +47,8 @@ final class DateStyles {
     }
 
     private static SqlException unknown(String name, String text, String word) {
-        return Reading.wrong(name, text).withDetail("Unrecognized key word: \"" + word + "\".");
+        return SettingValueParser.wrong(name, text)
+                .withDetail("Unrecognized key word: \"" + word + "\".");
     }
 
     private static String style(String word) {

@@ -90,7 +90,7 @@ public record Setting(
             return value;
         }
         return kind == Kind.INTEGER
-                ? Units.show(Long.parseLong(value), unit)
-                : Units.show(Double.parseDouble(value), unit);
+                ? SettingUnits.show(Long.parseLong(value), unit)
+                : SettingUnits.show(Double.parseDouble(value), unit);
     }
 }

@@ -135,7 +135,7 @@ public record StandbyNames(boolean isAny, int count, List<String> names) {
         }
 
         private SqlException error(String where) {
-            return Reading.wrong(PARAMETER, text).withDetail("syntax error " + where);
+            return SettingValueParser.wrong(PARAMETER, text).withDetail("syntax error " + where);
         }
 
         private void readWords() {

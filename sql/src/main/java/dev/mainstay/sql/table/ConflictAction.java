@@ -4,8 +4,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Strength;
@@ -31,9 +32,9 @@ final class ConflictAction {
         var strength =
                 writer.layout().hasKeyAmong(plan.updated()) ? Strength.REMOVAL : Strength.REWRITE;
         lock = plan.isUpdate() ? strength : null;
-        values = Expressions.compile(plan.values(), execution);
+        values = Evaluators.compile(plan.values(), execution);
         condition =
-                plan.condition() == null ? null : Expressions.compile(plan.condition(), execution);
+                plan.condition() == null ? null : Evaluators.compile(plan.condition(), execution);
     }
 
     /// The key of the row that a new one clashes with, or null. It is locked for an update.
@@ -104,7 +105,7 @@ final class ConflictAction {
         for (int i = 0; i < values.length; i++) {
             now[plan.updated()[i] - 1] = values[i].value(before, proposed);
         }
-        if (!writer.prepare('u', key, before, now)) {
+        if (!writer.prepare(TriggerEvent.UPDATE, key, before, now)) {
             return null;
         }
         writer.complete(now);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
@@ -18,14 +19,14 @@ final class DeferrableKeys {
 
     private final TableLayout layout;
     private final Execution execution;
-    private final Violations violations;
-    private final ForeignKeys checks;
+    private final ConstraintViolations violations;
+    private final ForeignKeyChecks checks;
 
-    DeferrableKeys(TableLayout layout, Execution execution, ForeignKeys checks) {
+    DeferrableKeys(TableLayout layout, Execution execution, ForeignKeyChecks checks) {
         this.layout = layout;
         this.execution = execution;
         this.checks = checks;
-        violations = new Violations(layout, execution);
+        violations = new ConstraintViolations(layout, execution);
     }
 
     /// A row has got these values.
@@ -41,7 +42,8 @@ final class DeferrableKeys {
 
     private Constraint constraint(Relation.Index index) {
         for (var constraint : layout.table().constraints()) {
-            if (constraint.kind() != 'f' && constraint.index() == index.oid()) {
+            if (constraint.kind() != ConstraintKind.FOREIGN_KEY
+                    && constraint.index() == index.oid()) {
                 return constraint;
             }
         }

@@ -3,6 +3,7 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.EtcdRows;
 import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The order of the etcd API's keys: the keys themselves.
 final class EtcdKeys extends IndexKeys {
 
-    EtcdKeys(Relation.Index index, IntFunction<dev.mainstay.sql.type.PgType> typeOf) {
+    EtcdKeys(Relation.Index index, IntFunction<PgType> typeOf) {
         super(index, EtcdRows.STORAGE, typeOf);
     }
 

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.row.KeyForm;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.type.PgType;
@@ -30,7 +31,7 @@ public class IndexKeys {
         this.storage = storage;
         for (var part : index.parts()) {
             var type = typeOf.apply(part.type());
-            while (type.kind() == 'd') {
+            while (type.kind() == TypeKind.DOMAIN) {
                 type = typeOf.apply(type.base());
             }
             forms.add(KeyForm.of(type, part.keyVersion()));

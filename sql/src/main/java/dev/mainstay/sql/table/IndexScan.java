@@ -4,11 +4,11 @@ import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.function.session.TableActivity.Kind;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeySink;
-import dev.mainstay.sql.txn.Cursor;
+import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.type.PgArray;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -46,7 +46,7 @@ final class IndexScan implements Rows {
     private boolean readsAll;
 
     private boolean hasBegun;
-    private @Nullable Cursor entries;
+    private @Nullable KeyCursor entries;
 
     IndexScan(
             Plan.IndexScan plan,
@@ -60,11 +60,11 @@ final class IndexScan implements Rows {
         keys = layout.keys(plan.index().oid());
         isOutdated = KeyVersions.isOutdated(plan.index(), execution.catalog());
         shape = new RowShape(layout, plan.columns());
-        filter = plan.filter() == null ? null : Expressions.compile(plan.filter(), execution);
-        equal = Expressions.compile(plan.equal(), execution);
-        anyOf = plan.anyOf() == null ? null : Expressions.compile(plan.anyOf(), execution);
-        from = plan.from() == null ? null : Expressions.compile(plan.from().value(), execution);
-        to = plan.to() == null ? null : Expressions.compile(plan.to().value(), execution);
+        filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
+        equal = Evaluators.compile(plan.equal(), execution);
+        anyOf = plan.anyOf() == null ? null : Evaluators.compile(plan.anyOf(), execution);
+        from = plan.from() == null ? null : Evaluators.compile(plan.from().value(), execution);
+        to = plan.to() == null ? null : Evaluators.compile(plan.to().value(), execution);
         values = new @Nullable Object[plan.equal().size() + (plan.anyOf() == null ? 0 : 1)];
     }
 
@@ -164,7 +164,7 @@ final class IndexScan implements Rows {
         return filter == null || filter.isTrue(row, Evaluator.NO_ROW) ? row : null;
     }
 
-    private @Nullable Object @Nullable [] nextEntry(Cursor cursor) {
+    private @Nullable Object @Nullable [] nextEntry(KeyCursor cursor) {
         while (cursor.next()) {
             execution.checkCancelled();
             @Nullable Object @Nullable [] row = null;
@@ -188,7 +188,7 @@ final class IndexScan implements Rows {
     }
 
     /// A cursor over the entries with these values and bounds; null if there can be none.
-    private @Nullable Cursor open() {
+    private @Nullable KeyCursor open() {
         var prefix = keys.prefix(new KeySink(), values, values.length).toByteArray();
         if (from == null && to == null) {
             return scan(prefix, IndexKeys.after(prefix));
@@ -219,7 +219,7 @@ final class IndexScan implements Rows {
         return sink.toByteArray();
     }
 
-    private @Nullable Cursor scan(byte[] begin, byte[] end) {
+    private @Nullable KeyCursor scan(byte[] begin, byte[] end) {
         return Arrays.compareUnsigned(begin, end) >= 0
                 ? null
                 : execution.transaction().scan(begin, end, plan.isBackward());

@@ -4,9 +4,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.function.Casts;
-import dev.mainstay.sql.plan.Conversion;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.function.BuiltInCasts;
+import dev.mainstay.sql.kind.CastContext;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.plan.ImplicitConversion;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -32,8 +34,8 @@ final class KeyConversion {
         if (value == null || from == to) {
             return value;
         }
-        var cast = Casts.of(from, to);
-        return cast != null && cast.context() == 'i'
+        var cast = BuiltInCasts.of(from, to);
+        return cast != null && cast.context() == CastContext.IMPLICIT
                 ? cast(value, from, to)
                 : common(value, child, parent);
     }
@@ -64,8 +66,9 @@ final class KeyConversion {
                 casts.computeIfAbsent(
                         ((long) from << 32) | (to & 0xFFFF_FFFFL),
                         _ ->
-                                Expressions.compile(
-                                        Conversion.convert(new Expr.Slot(0, 0, from, -1), to, -1),
+                                Evaluators.compile(
+                                        ImplicitConversion.convert(
+                                                new Expr.Slot(0, 0, from, -1), to, -1),
                                         execution));
         return cast.value(new @Nullable Object[] {value}, Evaluator.NO_ROW);
     }
@@ -92,6 +95,6 @@ final class KeyConversion {
     }
 
     private int base(PgType type) {
-        return type.kind() == 'd' ? base(execution.type(type.base())) : type.oid();
+        return type.kind() == TypeKind.DOMAIN ? base(execution.type(type.base())) : type.oid();
     }
 }

@@ -2,8 +2,9 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.plan.Plan;
-import dev.mainstay.sql.plan.Recheck;
+import dev.mainstay.sql.kind.LockStrength;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,7 @@ final class LockedRows implements Rows {
     private final List<Recheck.Table> tables;
     private final RecheckRun recheck;
 
-    LockedRows(Plan.LockRows plan, Layouts layouts, Execution execution) {
+    LockedRows(Plan.LockRows plan, TableLayouts layouts, Execution execution) {
         input = execution.open(plan.input());
         for (var lock : plan.locks()) {
             var layout = layouts.of(lock.table(), execution::type);
@@ -30,13 +31,12 @@ final class LockedRows implements Rows {
         recheck = new RecheckRun(plan.recheck(), locks, execution);
     }
 
-    private static Strength strength(char letter) {
-        return switch (letter) {
-            case 'u' -> Strength.UPDATE;
-            case 'n' -> Strength.NO_KEY_UPDATE;
-            case 's' -> Strength.SHARE;
-            case 'k' -> Strength.KEY_SHARE;
-            default -> throw new AssertionError("no strength " + letter);
+    private static Strength strength(LockStrength clause) {
+        return switch (clause) {
+            case UPDATE -> Strength.UPDATE;
+            case NO_KEY_UPDATE -> Strength.NO_KEY_UPDATE;
+            case SHARE -> Strength.SHARE;
+            case KEY_SHARE -> Strength.KEY_SHARE;
         };
     }
 

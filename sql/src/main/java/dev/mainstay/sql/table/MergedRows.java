@@ -5,8 +5,10 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.LockWaitPolicy;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
@@ -26,7 +28,7 @@ final class MergedRows implements Rows {
     private final Transaction transaction;
     private final Rows input;
     private final TableWriter writer;
-    private final ForeignKeys foreignKeys;
+    private final ForeignKeyChecks foreignKeys;
     private final RowLock lock;
     private final RecheckRun recheck;
     private final List<Step> steps = new ArrayList<>();
@@ -35,22 +37,26 @@ final class MergedRows implements Rows {
 
     private record Step(Plan.MergeStep plan, @Nullable Evaluator condition, Evaluator[] values) {}
 
-    MergedRows(Plan.Modify plan, ForeignKeys foreignKeys, TableWriter writer, Execution execution) {
+    MergedRows(
+            Plan.Modify plan,
+            ForeignKeyChecks foreignKeys,
+            TableWriter writer,
+            Execution execution) {
         this.plan = plan;
         this.execution = execution;
         this.foreignKeys = foreignKeys;
         this.writer = writer;
         transaction = execution.transaction();
         input = execution.open(plan.input());
-        lock = new RowLock(writer.layout(), plan.keyColumn(), 'b', transaction);
+        lock = new RowLock(writer.layout(), plan.keyColumn(), LockWaitPolicy.BLOCK, transaction);
         recheck = new RecheckRun(Objects.requireNonNull(plan.recheck()), List.of(lock), execution);
         for (var step : plan.steps()) {
             var condition = step.condition();
             steps.add(
                     new Step(
                             step,
-                            condition == null ? null : Expressions.compile(condition, execution),
-                            Expressions.compile(step.values(), execution)));
+                            condition == null ? null : Evaluators.compile(condition, execution),
+                            Evaluators.compile(step.values(), execution)));
         }
     }
 
@@ -101,7 +107,9 @@ final class MergedRows implements Rows {
                     case UNCHANGED -> write(step, read);
                     case CHANGED -> mergeAgain(recheck.run(read), read);
                     case DELETED, BUSY -> mergeAgain(null, read);
-                    case SELF_MODIFIED -> throw affectedTwice(isDelete ? 'd' : 'u');
+                    case SELF_MODIFIED ->
+                            throw affectedTwice(
+                                    isDelete ? TriggerEvent.DELETE : TriggerEvent.UPDATE);
                 };
         lock.leaveUnwritten();
         return isWritten;
@@ -134,7 +142,7 @@ final class MergedRows implements Rows {
             case INSERT -> {
                 @Nullable Object[] added = new @Nullable Object[plan.table().columns().size()];
                 fill(step, row, added);
-                if (!writer.prepare('i', null, added)) {
+                if (!writer.prepare(TriggerEvent.INSERT, null, added)) {
                     return false;
                 }
                 writer.complete(added);
@@ -145,7 +153,7 @@ final class MergedRows implements Rows {
                 @Nullable Object[] before = lock.lockedRow();
                 @Nullable Object[] now = before.clone();
                 fill(step, row, now);
-                if (!writer.prepare('u', key, before, now)) {
+                if (!writer.prepare(TriggerEvent.UPDATE, key, before, now)) {
                     return false;
                 }
                 writer.complete(now);
@@ -154,7 +162,7 @@ final class MergedRows implements Rows {
             case DELETE -> {
                 var key = lock.key();
                 @Nullable Object[] before = lock.lockedRow();
-                if (!writer.prepare('d', key, before, null)) {
+                if (!writer.prepare(TriggerEvent.DELETE, key, before, null)) {
                     return false;
                 }
                 writer.delete(key, before);
@@ -170,7 +178,7 @@ final class MergedRows implements Rows {
         }
     }
 
-    private SqlException affectedTwice(char event) {
+    private SqlException affectedTwice(TriggerEvent event) {
         return transaction.hasCodeWritten(lock.key())
                 ? TableWriter.changedByTrigger(event)
                 : new SqlException(

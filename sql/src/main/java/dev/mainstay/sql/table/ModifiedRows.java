@@ -4,8 +4,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.LockWaitPolicy;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
@@ -22,12 +24,12 @@ final class ModifiedRows implements Rows {
     private final Transaction transaction;
     private final Rows input;
     private final TableWriter writer;
-    private final ForeignKeys foreignKeys;
+    private final ForeignKeyChecks foreignKeys;
     private final Evaluator[] values;
     private final Evaluator[] returning;
     private final RowLock lock;
     private final Strength strength;
-    private final @Nullable RowsAhead ahead;
+    private final @Nullable PrefetchedRows ahead;
     private final @Nullable ConflictAction conflict;
     private final @Nullable TableTriggers triggers;
 
@@ -38,7 +40,10 @@ final class ModifiedRows implements Rows {
     private boolean isOver;
 
     ModifiedRows(
-            Plan.Modify plan, ForeignKeys foreignKeys, TableWriter writer, Execution execution) {
+            Plan.Modify plan,
+            ForeignKeyChecks foreignKeys,
+            TableWriter writer,
+            Execution execution) {
         this.plan = plan;
         this.execution = execution;
         this.foreignKeys = foreignKeys;
@@ -46,8 +51,8 @@ final class ModifiedRows implements Rows {
         triggers = writer.triggers;
         transaction = execution.transaction();
         input = execution.open(plan.input());
-        values = Expressions.compile(plan.values(), execution);
-        returning = Expressions.compile(plan.returning(), execution);
+        values = Evaluators.compile(plan.values(), execution);
+        returning = Evaluators.compile(plan.returning(), execution);
         boolean isInsert = plan.command() == Query.Command.INSERT;
         // For a BEFORE trigger PostgreSQL locks the row as if every column of SET changed.
         boolean isRewrite =
@@ -56,8 +61,11 @@ final class ModifiedRows implements Rows {
                                 && triggers.hasBeforeUpdateOfRow()
                                 && writer.layout().hasKeyAmong(plan.updated()));
         strength = isRewrite ? Strength.REWRITE : Strength.REMOVAL;
-        ahead = isInsert ? null : new RowsAhead(input, plan.keyColumn(), strength, transaction);
-        lock = new RowLock(writer.layout(), plan.keyColumn(), 'b', transaction);
+        ahead =
+                isInsert
+                        ? null
+                        : new PrefetchedRows(input, plan.keyColumn(), strength, transaction);
+        lock = new RowLock(writer.layout(), plan.keyColumn(), LockWaitPolicy.BLOCK, transaction);
         conflict =
                 plan.conflict() == null
                         ? null
@@ -118,7 +126,7 @@ final class ModifiedRows implements Rows {
 
     /// Null if nothing was written.
     private @Nullable Object @Nullable [] insert(@Nullable Object[] row) {
-        if (!writer.prepare('i', null, row)) {
+        if (!writer.prepare(TriggerEvent.INSERT, null, row)) {
             return null;
         }
         writer.complete(row);
@@ -193,12 +201,15 @@ final class ModifiedRows implements Rows {
         }
         if ((triggers == null && transaction.hasCodeWritten(key))
                 || transaction.moves().endsInCode(key)) {
-            throw TableWriter.changedByTrigger(plan.command() == Query.Command.DELETE ? 'd' : 'u');
+            throw TableWriter.changedByTrigger(
+                    plan.command() == Query.Command.DELETE
+                            ? TriggerEvent.DELETE
+                            : TriggerEvent.UPDATE);
         }
     }
 
     private @Nullable Object @Nullable [] delete(byte[] key, @Nullable Object[] before) {
-        if (!writer.prepare('d', key, before, null)) {
+        if (!writer.prepare(TriggerEvent.DELETE, key, before, null)) {
             return null;
         }
         writer.delete(key, before);
@@ -207,7 +218,7 @@ final class ModifiedRows implements Rows {
 
     private @Nullable Object @Nullable [] update(
             byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
-        if (!writer.prepare('u', key, before, now)) {
+        if (!writer.prepare(TriggerEvent.UPDATE, key, before, now)) {
             return null;
         }
         writer.complete(now);

@@ -5,6 +5,7 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
@@ -22,7 +23,7 @@ final class ParentCheck {
     private static final int KNOWN_MAX = 100_000;
 
     private final Execution execution;
-    private final ForeignKeys keys;
+    private final ForeignKeyChecks keys;
     private final boolean usesSnapshot;
 
     /// Parents that this statement has found.
@@ -33,7 +34,7 @@ final class ParentCheck {
 
     /// @param usesSnapshot whether a parent must be visible in the transaction's snapshot. As in
     ///   PostgreSQL, that holds for written rows, and not for the validation of a whole table
-    ParentCheck(Execution execution, ForeignKeys keys, boolean usesSnapshot) {
+    ParentCheck(Execution execution, ForeignKeyChecks keys, boolean usesSnapshot) {
         this.usesSnapshot = usesSnapshot;
         this.execution = execution;
         this.keys = keys;
@@ -58,7 +59,7 @@ final class ParentCheck {
             nulls += value == null ? 1 : 0;
         }
         var foreign = Objects.requireNonNull(constraint.foreign());
-        if (nulls > 0 && nulls < values.length && foreign.match() == 'f') {
+        if (nulls > 0 && nulls < values.length && foreign.match() == ForeignKeyMatch.FULL) {
             throw violation(constraint, child)
                     .withDetail("MATCH FULL does not allow mixing of null and nonnull key values.");
         }
@@ -81,7 +82,7 @@ final class ParentCheck {
                 known.add(Key.wrap(entry));
             }
         } else if (!isChangeable || keys.isReferredTo(child.table(), constraint, values)) {
-            var violations = new Violations(child, execution);
+            var violations = new ConstraintViolations(child, execution);
             throw violation(constraint, child)
                     .withDetail(
                             "%s is not present in table \"%s\"."
@@ -159,7 +160,7 @@ final class ParentCheck {
                         "insert or update on table \"%s\" violates foreign key constraint \"%s\""
                                 .formatted(table.name(), constraint.name()))
                 .about(
-                        new Violations(child, execution).schema(),
+                        new ConstraintViolations(child, execution).schema(),
                         table.name(),
                         null,
                         null,

@@ -2,8 +2,8 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Recheck;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.Arrays;
@@ -80,7 +80,6 @@ final class RecheckRun {
     }
 
     private Evaluator evaluator(Expr expression) {
-        return compiled.computeIfAbsent(
-                expression, _ -> Expressions.compile(expression, execution));
+        return compiled.computeIfAbsent(expression, _ -> Evaluators.compile(expression, execution));
     }
 }

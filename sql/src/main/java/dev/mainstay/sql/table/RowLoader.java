@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 final class RowLoader {
 
     private final TableWriter writer;
-    private final ForeignKeys foreignKeys;
+    private final ForeignKeyChecks foreignKeys;
 
-    RowLoader(TableWriter writer, ForeignKeys foreignKeys) {
+    RowLoader(TableWriter writer, ForeignKeyChecks foreignKeys) {
         this.writer = writer;
         this.foreignKeys = foreignKeys;
     }

@@ -2,7 +2,8 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.plan.Recheck;
+import dev.mainstay.sql.kind.LockWaitPolicy;
+import dev.mainstay.sql.plan.tree.Recheck;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Row;
@@ -32,7 +33,7 @@ final class RowLock {
     private final Transaction transaction;
     private final TableLayout layout;
     private final int keyColumn;
-    private final char waiting;
+    private final LockWaitPolicy waiting;
 
     /// What [#take] found last, under which key, and in which version.
     private Found found = Found.UNCHANGED;
@@ -41,7 +42,7 @@ final class RowLock {
     private @Nullable Row newest;
     private Strength taken = Strength.KEY_SHARE;
 
-    RowLock(TableLayout layout, int keyColumn, char waiting, Transaction transaction) {
+    RowLock(TableLayout layout, int keyColumn, LockWaitPolicy waiting, Transaction transaction) {
         this.transaction = transaction;
         this.layout = layout;
         this.keyColumn = keyColumn;
@@ -156,10 +157,11 @@ final class RowLock {
 
     /// False if somebody else has it and the statement goes on without it.
     private boolean lock(Strength strength) {
-        if (transaction.lock(key, strength, waiting == 'b' ? Wait.BLOCK : Wait.NEVER)) {
+        if (transaction.lock(
+                key, strength, waiting == LockWaitPolicy.BLOCK ? Wait.BLOCK : Wait.NEVER)) {
             return true;
         }
-        if (waiting == 's') {
+        if (waiting == LockWaitPolicy.SKIP_LOCKED) {
             return false;
         }
         throw new SqlException(

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.RowForm;
-import dev.mainstay.sql.txn.Cursor;
+import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.type.PgRecord;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class RowShape {
     }
 
     /// The array is used again for the next row.
-    @Nullable Object[] of(Cursor row) {
+    @Nullable Object[] of(KeyCursor row) {
         return of(row.key(), row.value(), row.valueOffset(), row.revision());
     }
 

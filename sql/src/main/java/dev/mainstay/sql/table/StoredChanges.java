@@ -1,11 +1,12 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.access.RolePrivileges;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.system.ChangeTexts;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.function.catalog.Rights;
-import dev.mainstay.sql.function.session.Backend;
-import dev.mainstay.sql.function.session.Cluster.Change;
+import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.service.ChangeTexts;
+import dev.mainstay.sql.service.Cluster.Change;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -46,12 +47,13 @@ public final class StoredChanges implements ChangeTexts {
     /// By the storage number of their rows.
     private Map<Integer, TableLayout> readable() {
         var catalog = env.catalog();
-        var role = catalog.role(env.service(Backend.class).currentRole());
+        var role = catalog.role(env.session().backend().currentRole());
         var tables = new HashMap<Integer, TableLayout>();
         if (role != null) {
-            var rights = new Rights(catalog, role);
+            var rights = new RolePrivileges(catalog, role);
             for (var table : catalog.relations()) {
-                if (table.kind() == 'r' && rights.has(Rights.table(table, 0), 'r', false)) {
+                if (table.kind() == RelationKind.TABLE
+                        && rights.has(RolePrivileges.table(table, 0), AclPrivilege.SELECT, false)) {
                     tables.put(table.storage(), layout(table));
                 }
             }

@@ -1,19 +1,18 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.ddl.TableRewrite;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.Memory;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.function.session.Backend;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.plan.RowRuleReader;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.txn.Cursor;
+import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -43,7 +42,7 @@ public final class StoredRewrite implements TableRewrite {
 
     private Execution execution(Work work) {
         work.env().show(work.catalog());
-        var memory = Memory.of(String.valueOf(work.env().setting("work_mem")));
+        var memory = StatementMemory.of(String.valueOf(work.env().setting("work_mem")));
         return new Execution(
                 work.env(), work.transaction(), tables, new @Nullable Object[0], memory);
     }
@@ -64,7 +63,7 @@ public final class StoredRewrite implements TableRewrite {
     public boolean clear(Work work, int storage, int count) {
         var from = TableLayout.prefix(storage);
         var keys = new ArrayList<byte[]>();
-        try (Cursor rows = work.transaction().scanNewest(from, IndexKeys.after(from))) {
+        try (KeyCursor rows = work.transaction().scanNewest(from, IndexKeys.after(from))) {
             while (rows.next()) {
                 if (keys.size() == count) {
                     return false;
@@ -84,7 +83,7 @@ public final class StoredRewrite implements TableRewrite {
     private void forEach(Relation table, Execution execution, RowUser user) {
         var layout = tables.layout(table, execution);
         var from = TableLayout.prefix(table.storage());
-        try (Cursor rows = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
+        try (KeyCursor rows = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
             while (rows.next()) {
                 execution.checkCancelled();
                 @Nullable Object[] row = new @Nullable Object[layout.codec().columns()];
@@ -98,20 +97,21 @@ public final class StoredRewrite implements TableRewrite {
     public void fill(Work work, Relation table, Relation.Index index) {
         // Its expressions may call functions of the table's owner.
         work.env()
-                .service(Backend.class)
+                .session()
+                .backend()
                 .runRestricted(table.owner(), () -> build(work, table, index));
     }
 
     private void build(Work work, Relation table, Relation.Index index) {
         try (var execution = execution(work)) {
             var layout = tables.layout(table, execution);
-            var rules = work.env().service(TableRules.class).of(table);
+            var rules = work.env().engine().tableRules().of(table);
             var entries =
-                    new EntryMaker(
+                    new IndexEntryBuilder(
                             new IndexKeys(index, index.storage(), execution::type),
                             rules,
                             execution);
-            var violations = new Violations(layout, execution);
+            var violations = new ConstraintViolations(layout, execution);
             var transaction = work.transaction();
             forEach(
                     table,
@@ -140,9 +140,9 @@ public final class StoredRewrite implements TableRewrite {
     public boolean hasSameKeys(
             Work work, Relation table, Relation.Index index, Relation.Index other) {
         try (var execution = execution(work)) {
-            var rules = work.env().service(TableRules.class).of(table);
+            var rules = work.env().engine().tableRules().of(table);
             var entries =
-                    new EntryMaker(
+                    new IndexEntryBuilder(
                             new IndexKeys(index, index.storage(), execution::type),
                             rules,
                             execution);
@@ -167,16 +167,15 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public void check(Work work, Relation table, Relation.Constraint constraint) {
         try (var execution = execution(work)) {
-            if (constraint.kind() == 'f') {
+            if (constraint.kind() == ConstraintKind.FOREIGN_KEY) {
                 checkParents(table, constraint, execution);
                 return;
             }
-            var rule =
-                    work.env().service(TableRules.class).of(table).checks().get(constraint.oid());
+            var rule = work.env().engine().tableRules().of(table).checks().get(constraint.oid());
             if (rule == null) {
                 throw new AssertionError("no rule for " + constraint.name());
             }
-            var condition = Expressions.compile(rule, execution);
+            var condition = Evaluators.compile(rule, execution);
             forEach(
                     table,
                     execution,
@@ -188,7 +187,7 @@ public final class StoredRewrite implements TableRewrite {
                                             "check constraint \"%s\" of relation \"%s\" is violated by some row"
                                                     .formatted(constraint.name(), table.name()))
                                     .about(
-                                            new Violations(
+                                            new ConstraintViolations(
                                                             tables.layout(table, execution),
                                                             execution)
                                                     .schema(),
@@ -210,7 +209,7 @@ public final class StoredRewrite implements TableRewrite {
                 table,
                 execution,
                 (_, row) -> {
-                    @Nullable Object[] values = ForeignKeys.values(constraint.columns(), row);
+                    @Nullable Object[] values = ForeignKeyChecks.values(constraint.columns(), row);
                     if (parents.isNeeded(constraint, layout, values)) {
                         parents.check(constraint, layout, parent, values);
                     }
@@ -226,7 +225,8 @@ public final class StoredRewrite implements TableRewrite {
                     (_, row) -> {
                         for (int column : columns) {
                             if (row[column - 1] == null) {
-                                throw new Violations(tables.layout(table, execution), execution)
+                                throw new ConstraintViolations(
+                                                tables.layout(table, execution), execution)
                                         .hasNulls(table.column(column));
                             }
                         }
@@ -237,7 +237,7 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public @Nullable Object evaluate(Work work, Expr expression) {
         try (var execution = execution(work)) {
-            return Expressions.compile(expression, execution)
+            return Evaluators.compile(expression, execution)
                     .value(Evaluator.NO_ROW, Evaluator.NO_ROW);
         }
     }
@@ -245,13 +245,13 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public void rewrite(Work work, Relation before, Relation after, Map<Integer, Expr> values) {
         try (var execution = execution(work)) {
-            var rules = work.env().service(TableRules.class).of(after);
+            var rules = work.env().engine().tableRules().of(after);
             var loader = tables.loader(after, rules, execution);
             var changed = new TreeMap<Integer, Evaluator>();
             values.forEach((column, value) ->
                     changed.put(
                             column,
-                            Expressions.compile(RowRuleReader.row(before, value), execution)));
+                            Evaluators.compile(RowRuleReader.row(before, value), execution)));
             int kept = Math.min(before.columns().size(), after.columns().size());
             forEach(
                     before,
@@ -277,7 +277,7 @@ public final class StoredRewrite implements TableRewrite {
     public long fill(Work work, Relation table, Query query) {
         try (var execution = execution(work)) {
             var loader =
-                    tables.loader(table, work.env().service(TableRules.class).of(table), execution);
+                    tables.loader(table, work.env().engine().tableRules().of(table), execution);
             long count = 0;
             try (var rows = queries.run(query, execution)) {
                 for (@Nullable Object @Nullable [] row = rows.next();

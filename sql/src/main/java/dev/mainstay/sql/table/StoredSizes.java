@@ -1,11 +1,10 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.system.TableSizes;
 import dev.mainstay.sql.function.Env;
-import dev.mainstay.sql.function.session.TableActivity;
-import dev.mainstay.sql.function.session.TableActivity.Event;
-import dev.mainstay.sql.function.session.TableActivity.Kind;
+import dev.mainstay.sql.service.TableActivity.Event;
+import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.service.TableSizes;
 import dev.mainstay.sql.txn.Database;
 
 /// Sizes as the node's store estimates them, and numbers of rows as ANALYZE left them.
@@ -76,7 +75,7 @@ public final class StoredSizes implements TableSizes {
         if (sample.isWhole) {
             return sample.rows;
         }
-        var activity = env.service(TableActivity.class);
+        var activity = env.engine().activity();
         var analyzed = env.catalog().statistics(table.oid());
         long counted =
                 (analyzed == null ? 0 : analyzed.rows())

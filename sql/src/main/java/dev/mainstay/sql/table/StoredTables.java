@@ -7,17 +7,18 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.TableAccess;
-import dev.mainstay.sql.function.session.TableActivity;
-import dev.mainstay.sql.function.session.TableActivity.Kind;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
 
 /// The tables of one database. One for all sessions.
 public final class StoredTables implements TableAccess {
 
-    private final Layouts layouts = new Layouts();
+    private final TableLayouts layouts = new TableLayouts();
     private final RowNumbers numbers;
 
     public StoredTables(Database database) {
@@ -72,14 +73,14 @@ public final class StoredTables implements TableAccess {
         if (step.command() == Query.Command.INSERT) {
             for (var constraint : table.constraints()) {
                 var key = constraint.foreign();
-                if (key != null && !ForeignKeys.keep(transaction, key.table())) {
+                if (key != null && !ForeignKeyChecks.keep(transaction, key.table())) {
                     return false;
                 }
             }
         }
         return step.command() != Query.Command.DELETE
                 || catalog.referencing(table.oid()).stream()
-                        .allMatch(child -> ForeignKeys.keep(transaction, child.oid()));
+                        .allMatch(child -> ForeignKeyChecks.keep(transaction, child.oid()));
     }
 
     @Override
@@ -87,10 +88,12 @@ public final class StoredTables implements TableAccess {
         // Steps that write to one table share what is done once a statement.
         var foreignKeys =
                 execution.shared(
-                        ForeignKeys.class, ForeignKeys.class, () -> foreignKeys(execution));
+                        ForeignKeyChecks.class,
+                        ForeignKeyChecks.class,
+                        () -> foreignKeys(execution));
         foreignKeys.beginWriting(plan.table());
         var layout = layout(plan.table(), execution);
-        if (plan.table().kind() == 'v') {
+        if (plan.table().kind() == RelationKind.VIEW) {
             return new ViewRows(plan, foreignKeys, layout, execution);
         }
         var writer = new TableWriter(layout, plan.rules(), execution, numbers, foreignKeys);
@@ -107,8 +110,8 @@ public final class StoredTables implements TableAccess {
                 new TableWriter(layout, rules, execution, numbers, foreignKeys), foreignKeys);
     }
 
-    ForeignKeys foreignKeys(Execution execution) {
-        return new ForeignKeys(execution, layouts, numbers);
+    ForeignKeyChecks foreignKeys(Execution execution) {
+        return new ForeignKeyChecks(execution, layouts, numbers);
     }
 
     TableLayout layout(Relation table, Execution execution) {

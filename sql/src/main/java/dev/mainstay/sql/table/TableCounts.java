@@ -1,6 +1,6 @@
 package dev.mainstay.sql.table;
 
-import dev.mainstay.sql.function.session.TableActivity;
+import dev.mainstay.sql.service.TableActivity;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

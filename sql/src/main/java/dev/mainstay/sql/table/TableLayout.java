@@ -6,11 +6,11 @@ import dev.mainstay.sql.row.KeySink;
 import dev.mainstay.sql.row.RowCodec;
 import dev.mainstay.sql.row.RowForm;
 import dev.mainstay.sql.type.Formats;
-import dev.mainstay.sql.type.Likeness;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.sql.type.ValueIdentity;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,7 +158,7 @@ public final class TableLayout {
 
     /// Whether two versions of a row agree in all columns that a foreign key could refer to.
     boolean hasSameKeys(@Nullable Object[] before, @Nullable Object[] now) {
-        return !hasKeyColumn(column -> !Likeness.isSame(before[column - 1], now[column - 1]));
+        return !hasKeyColumn(column -> !ValueIdentity.isSame(before[column - 1], now[column - 1]));
     }
 
     /// Whether a foreign key could refer to one of these columns.

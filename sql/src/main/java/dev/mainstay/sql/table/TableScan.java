@@ -3,10 +3,10 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.function.session.TableActivity.Kind;
-import dev.mainstay.sql.plan.Plan;
-import dev.mainstay.sql.txn.Cursor;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.txn.KeyCursor;
 import org.jspecify.annotations.Nullable;
 
 /// All rows of a table, in the order of their keys.
@@ -21,7 +21,7 @@ final class TableScan implements Rows {
     private long read;
 
     private final @Nullable Evaluator filter;
-    private @Nullable Cursor rows;
+    private @Nullable KeyCursor rows;
 
     TableScan(
             Plan.SeqScan plan, TableLayout layout, Execution execution, TableCounts.Counts counts) {
@@ -29,7 +29,7 @@ final class TableScan implements Rows {
         this.execution = execution;
         this.layout = layout;
         shape = new RowShape(layout, plan.columns());
-        filter = plan.filter() == null ? null : Expressions.compile(plan.filter(), execution);
+        filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
     }
 
     @Override

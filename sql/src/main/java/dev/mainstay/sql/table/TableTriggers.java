@@ -6,14 +6,15 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.function.TriggerCalls;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
-import dev.mainstay.sql.type.Footprint;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.TypeNames;
+import dev.mainstay.sql.type.ValueSize;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +33,7 @@ final class TableTriggers {
     private final TableLayout layout;
     private final Relation table;
     private final Execution execution;
-    private final ForeignKeys afterwards;
+    private final ForeignKeyChecks afterwards;
     private final TriggerCalls calls;
     private final List<Armed> triggers = new ArrayList<>();
 
@@ -52,9 +53,9 @@ final class TableTriggers {
     /// @param ends the triggers AFTER it that wait, by event
     /// @param written the keys that it has written or deleted itself
     record Whole(
-            Map<Character, Changed> changes,
-            Set<Character> entered,
-            Map<Character, List<Runnable>> ends,
+            Map<TriggerEvent, TransitionRows> changes,
+            Set<TriggerEvent> entered,
+            Map<TriggerEvent, List<Runnable>> ends,
             Set<Key> written) {
 
         Whole() {
@@ -69,17 +70,18 @@ final class TableTriggers {
     /// 27000 if a row that the statement comes to was changed by a trigger, and not by itself.
     void checkOwn(byte[] key) {
         if (!whole.written.contains(Key.wrap(key))) {
-            throw TableWriter.changedByTrigger('u');
+            throw TableWriter.changedByTrigger(TriggerEvent.UPDATE);
         }
     }
 
-    TableTriggers(TableLayout layout, Execution execution, ForeignKeys afterwards, Whole whole) {
+    TableTriggers(
+            TableLayout layout, Execution execution, ForeignKeyChecks afterwards, Whole whole) {
         this.layout = layout;
         this.table = layout.table();
         this.execution = execution;
         this.afterwards = afterwards;
         this.whole = whole;
-        calls = execution.env().service(TriggerCalls.class);
+        calls = execution.env().triggers();
         for (var trigger : table.triggers()) {
             if (trigger.isEnabled(execution.env().isReplicaSession())) {
                 var condition = trigger.condition();
@@ -89,8 +91,8 @@ final class TableTriggers {
     }
 
     private Evaluator compile(String condition) {
-        var rules = execution.env().service(TableRules.class);
-        return Expressions.compile(rules.triggerCondition(table, condition), execution);
+        var rules = execution.env().engine().tableRules();
+        return Evaluators.compile(rules.triggerCondition(table, condition), execution);
     }
 
     void setUpdated(List<Integer> columns) {
@@ -99,13 +101,13 @@ final class TableTriggers {
 
     /// A statement begins to write; `plan` says what it may do.
     void begin(Plan.Modify plan) {
-        for (char event : events(plan)) {
+        for (TriggerEvent event : events(plan)) {
             enter(event);
         }
     }
 
     /// What keys do to rows that refer to others counts as part of the statement.
-    void enter(char event) {
+    void enter(TriggerEvent event) {
         if (whole.entered.add(event)) {
             statement(event, true);
         }
@@ -113,40 +115,37 @@ final class TableTriggers {
 
     /// It has written its last row.
     void end(Plan.Modify plan) {
-        char[] events = events(plan);
-        for (int i = events.length - 1; i >= 0; i--) {
-            leave(events[i]);
-        }
+        events(plan).reversed().forEach(this::leave);
     }
 
-    void leave(char event) {
+    void leave(TriggerEvent event) {
         var calls = whole.ends.computeIfAbsent(event, _ -> new ArrayList<>());
         calls.forEach(afterwards::cancel);
         calls.clear();
         statement(event, false);
     }
 
-    private char[] events(Plan.Modify plan) {
+    private List<TriggerEvent> events(Plan.Modify plan) {
         var conflict = plan.conflict();
         return switch (plan.command()) {
             case INSERT -> {
                 if (conflict == null || !conflict.isUpdate()) {
-                    yield new char[] {'i'};
+                    yield List.of(TriggerEvent.INSERT);
                 }
                 setUpdated(Arrays.stream(conflict.updated()).boxed().toList());
-                yield new char[] {'i', 'u'};
+                yield List.of(TriggerEvent.INSERT, TriggerEvent.UPDATE);
             }
             case UPDATE -> {
                 setUpdated(Arrays.stream(plan.updated()).boxed().toList());
-                yield new char[] {'u'};
+                yield List.of(TriggerEvent.UPDATE);
             }
-            case DELETE -> new char[] {'d'};
+            case DELETE -> List.of(TriggerEvent.DELETE);
             case MERGE -> ofSteps(plan);
-            case SELECT -> new char[0];
+            case SELECT -> List.of();
         };
     }
 
-    private char[] ofSteps(Plan.Modify plan) {
+    private List<TriggerEvent> ofSteps(Plan.Modify plan) {
         var commands = EnumSet.noneOf(Query.Command.class);
         var columns = new ArrayList<Integer>();
         for (var step : plan.steps()) {
@@ -156,10 +155,17 @@ final class TableTriggers {
             }
         }
         setUpdated(columns);
-        return (commands.contains(Query.Command.INSERT) ? "i" : "")
-                .concat(commands.contains(Query.Command.UPDATE) ? "u" : "")
-                .concat(commands.contains(Query.Command.DELETE) ? "d" : "")
-                .toCharArray();
+        var events = new ArrayList<TriggerEvent>();
+        if (commands.contains(Query.Command.INSERT)) {
+            events.add(TriggerEvent.INSERT);
+        }
+        if (commands.contains(Query.Command.UPDATE)) {
+            events.add(TriggerEvent.UPDATE);
+        }
+        if (commands.contains(Query.Command.DELETE)) {
+            events.add(TriggerEvent.DELETE);
+        }
+        return events;
     }
 
     boolean hasBeforeUpdateOfRow() {
@@ -167,7 +173,7 @@ final class TableTriggers {
                 .anyMatch(trigger ->
                         trigger.isBefore()
                                 && trigger.isForEachRow()
-                                && trigger.events().indexOf('u') >= 0);
+                                && trigger.events().contains(TriggerEvent.UPDATE));
     }
 
     /// Triggers BEFORE a row. False if one of them wants it left alone.
@@ -175,7 +181,9 @@ final class TableTriggers {
     /// @param before null for INSERT
     /// @param now is changed; null for DELETE
     boolean before(
-            char event, @Nullable Object @Nullable [] before, @Nullable Object @Nullable [] now) {
+            TriggerEvent event,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] now) {
         for (var armed : triggers) {
             var trigger = armed.trigger;
             if (!trigger.isEarly() || !isMeant(trigger, event, true)) {
@@ -197,11 +205,11 @@ final class TableTriggers {
         return true;
     }
 
-    private boolean isMeant(Trigger trigger, char event, boolean isForEachRow) {
-        if (trigger.isForEachRow() != isForEachRow || trigger.events().indexOf(event) < 0) {
+    private boolean isMeant(Trigger trigger, TriggerEvent event, boolean isForEachRow) {
+        if (trigger.isForEachRow() != isForEachRow || !trigger.events().contains(event)) {
             return false;
         }
-        if (event != 'u' || trigger.columns().isEmpty() || updated == null) {
+        if (event != TriggerEvent.UPDATE || trigger.columns().isEmpty() || updated == null) {
             return true;
         }
         for (int column : updated) {
@@ -253,12 +261,12 @@ final class TableTriggers {
 
     /// A row of another type has the right types of fields, but not their lengths and scales.
     private void applyTypmods(@Nullable Object[] row) {
-        var rules = execution.env().service(TableRules.class);
+        var rules = execution.env().engine().tableRules();
         for (var column : table.columns()) {
             if (column.typmod() >= 0 && !column.isDropped()) {
                 int place = column.number() - 1;
                 var value = rules.assigned(new Expr.Slot(0, place, column.type(), -1), column);
-                row[place] = Expressions.compile(value, execution).value(row, Evaluator.NO_ROW);
+                row[place] = Evaluators.compile(value, execution).value(row, Evaluator.NO_ROW);
             }
         }
     }
@@ -282,7 +290,9 @@ final class TableTriggers {
 
     /// Remembers a row for the triggers AFTER it, which run when the statement has written all.
     void after(
-            char event, @Nullable Object @Nullable [] before, @Nullable Object @Nullable [] now) {
+            TriggerEvent event,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] now) {
         var changed = changed(event);
         if (changed != null) {
             changed.add(before, now);
@@ -295,7 +305,7 @@ final class TableTriggers {
             var old = before == null ? null : RowShape.record(layout, before);
             var fresh = now == null ? null : RowShape.record(layout, now);
             if (holds(armed, before, old, now, fresh)) {
-                execution.memory().reserve(Footprint.of(old) + Footprint.of(fresh));
+                execution.memory().reserve(ValueSize.of(old) + ValueSize.of(fresh));
                 afterwards.afterwards(
                         table,
                         trigger,
@@ -304,17 +314,18 @@ final class TableTriggers {
         }
     }
 
-    private @Nullable Changed changed(char event) {
+    private @Nullable TransitionRows changed(TriggerEvent event) {
         for (var armed : triggers) {
-            if (armed.trigger.hasTables() && armed.trigger.events().indexOf(event) >= 0) {
-                return whole.changes.computeIfAbsent(event, _ -> new Changed(layout, execution));
+            if (armed.trigger.hasTables() && armed.trigger.events().contains(event)) {
+                return whole.changes.computeIfAbsent(
+                        event, _ -> new TransitionRows(layout, execution));
             }
         }
         return null;
     }
 
     /// Triggers of the statement as a whole.
-    private void statement(char event, boolean isBefore) {
+    private void statement(TriggerEvent event, boolean isBefore) {
         for (var armed : triggers) {
             var trigger = armed.trigger;
             boolean isDue =

@@ -5,11 +5,12 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.function.session.TableActivity.Kind;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Strength;
@@ -26,16 +27,16 @@ final class TableWriter {
 
     private final TableLayout layout;
     private final Transaction transaction;
-    private final Violations violations;
+    private final ConstraintViolations violations;
     private final RowNumbers numbers;
-    private final ForeignKeys foreignKeys;
+    private final ForeignKeyChecks foreignKeys;
     private final DeferrableKeys deferrable;
 
     /// Null for a table that has none.
     final @Nullable TableTriggers triggers;
 
-    private final @Nullable EntryMaker primary;
-    private final List<EntryMaker> entries = new ArrayList<>();
+    private final @Nullable IndexEntryBuilder primary;
+    private final List<IndexEntryBuilder> entries = new ArrayList<>();
     private final Evaluator[] generated;
     private final int[] generatedColumns;
     private final List<Check> checks = new ArrayList<>();
@@ -55,32 +56,32 @@ final class TableWriter {
             Plan.RowRules rules,
             Execution execution,
             RowNumbers numbers,
-            ForeignKeys foreignKeys) {
+            ForeignKeyChecks foreignKeys) {
         this.layout = layout;
         this.numbers = numbers;
         this.counts = numbers.counts().of(layout.table().oid());
         this.foreignKeys = foreignKeys;
         transaction = execution.transaction();
-        violations = new Violations(layout, execution);
+        violations = new ConstraintViolations(layout, execution);
         deferrable = new DeferrableKeys(layout, execution, foreignKeys);
         triggers = foreignKeys.triggers(layout);
         primary =
                 layout.primary() == null
                         ? null
-                        : new EntryMaker(layout.primary(), rules, execution);
+                        : new IndexEntryBuilder(layout.primary(), rules, execution);
         for (var keys : layout.secondary()) {
-            entries.add(new EntryMaker(keys, rules, execution));
+            entries.add(new IndexEntryBuilder(keys, rules, execution));
         }
         generated = new Evaluator[rules.generated().size()];
         generatedColumns = new int[generated.length];
         int count = 0;
         for (var column : new java.util.TreeMap<>(rules.generated()).entrySet()) {
             generatedColumns[count] = column.getKey();
-            generated[count++] = Expressions.compile(column.getValue(), execution);
+            generated[count++] = Evaluators.compile(column.getValue(), execution);
         }
         addChecks(rules.checks(), execution);
         for (var check : rules.views()) {
-            var condition = Expressions.compile(check.condition(), execution);
+            var condition = Evaluators.compile(check.condition(), execution);
             viewChecks.add(new ViewCheck(check.view(), condition));
         }
     }
@@ -90,7 +91,7 @@ final class TableWriter {
             for (var constraint : layout.table().constraints()) {
                 if (constraint.oid() == rule.getKey()) {
                     checks.add(
-                            new Check(constraint, Expressions.compile(rule.getValue(), execution)));
+                            new Check(constraint, Evaluators.compile(rule.getValue(), execution)));
                 }
             }
         }
@@ -102,14 +103,19 @@ final class TableWriter {
 
     /// Lets triggers change a row before it is written; false if one wants it left alone.
     boolean prepare(
-            char event, @Nullable Object @Nullable [] before, @Nullable Object @Nullable [] now) {
+            TriggerEvent event,
+            @Nullable Object @Nullable [] before,
+            @Nullable Object @Nullable [] now) {
         return triggers == null || triggers.before(event, before, now);
     }
 
     /// As [#prepare] for a row that is there: 27000 if a trigger or a function of the statement has
     /// changed it by itself.
     boolean prepare(
-            char event, byte[] key, @Nullable Object[] before, @Nullable Object @Nullable [] now) {
+            TriggerEvent event,
+            byte[] key,
+            @Nullable Object[] before,
+            @Nullable Object @Nullable [] now) {
         boolean isWanted = prepareChange(event, before, now);
         if (isWanted && transaction.hasJustWritten(key)) {
             throw changedByTrigger(event);
@@ -119,7 +125,7 @@ final class TableWriter {
 
     /// The same for whoever looks at the row again by itself.
     boolean prepareChange(
-            char event, @Nullable Object[] before, @Nullable Object @Nullable [] now) {
+            TriggerEvent event, @Nullable Object[] before, @Nullable Object @Nullable [] now) {
         if (triggers == null) {
             return true;
         }
@@ -130,11 +136,11 @@ final class TableWriter {
         return triggers.before(event, before, now);
     }
 
-    static SqlException changedByTrigger(char event) {
+    static SqlException changedByTrigger(TriggerEvent event) {
         return new SqlException(
                         SqlState.TRIGGERED_DATA_CHANGE_VIOLATION,
                         "tuple to be "
-                                + (event == 'u' ? "updated" : "deleted")
+                                + (event == TriggerEvent.UPDATE ? "updated" : "deleted")
                                 + " was already modified by an operation triggered by the"
                                 + " current command")
                 .withHint(
@@ -191,7 +197,7 @@ final class TableWriter {
         foreignKeys.inserted(layout, row);
         if (triggers != null) {
             triggers.wrote(key);
-            triggers.after('i', null, row);
+            triggers.after(TriggerEvent.INSERT, null, row);
         }
     }
 
@@ -222,7 +228,7 @@ final class TableWriter {
         return key;
     }
 
-    private void add(EntryMaker maker, @Nullable Object[] row, byte[] rowKey) {
+    private void add(IndexEntryBuilder maker, @Nullable Object[] row, byte[] rowKey) {
         @Nullable Object[] values = maker.values(row);
         var entry = maker.keys().entry(values, rowKey);
         claim(maker.keys(), values, entry);
@@ -343,7 +349,7 @@ final class TableWriter {
         return null;
     }
 
-    private static boolean isArbiter(EntryMaker maker, List<Integer> indexes) {
+    private static boolean isArbiter(IndexEntryBuilder maker, List<Integer> indexes) {
         var index = maker.keys().index();
         return index.isUnique() && (indexes.isEmpty() || indexes.contains(index.oid()));
     }
@@ -375,12 +381,12 @@ final class TableWriter {
         if (triggers != null) {
             triggers.wrote(key);
             triggers.wrote(newKey);
-            triggers.after('u', before, now);
+            triggers.after(TriggerEvent.UPDATE, before, now);
         }
     }
 
     private void replace(
-            EntryMaker maker,
+            IndexEntryBuilder maker,
             byte[] key,
             @Nullable Object[] before,
             byte[] newKey,
@@ -410,7 +416,7 @@ final class TableWriter {
     }
 
     /// The row gives up a key: who looks for that must wait.
-    private void leave(EntryMaker maker, IndexKeys.Entry entry, byte[] row) {
+    private void leave(IndexEntryBuilder maker, IndexKeys.Entry entry, byte[] row) {
         if (entry.isUnique() || maker.keys().index().isDeferrable()) {
             transaction.lock(row, Strength.REMOVAL, Wait.BLOCK);
         }
@@ -430,7 +436,7 @@ final class TableWriter {
         foreignKeys.deleted(layout, row);
         if (triggers != null) {
             triggers.wrote(key);
-            triggers.after('d', row, null);
+            triggers.after(TriggerEvent.DELETE, row, null);
         }
     }
 }

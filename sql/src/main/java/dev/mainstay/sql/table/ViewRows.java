@@ -3,8 +3,9 @@ package dev.mainstay.sql.table;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import java.util.Arrays;
 import java.util.Objects;
@@ -15,7 +16,7 @@ final class ViewRows implements Rows {
 
     private final Plan.Modify plan;
     private final Execution execution;
-    private final ForeignKeys afterwards;
+    private final ForeignKeyChecks afterwards;
     private final Rows input;
     private final TableTriggers triggers;
     private final Evaluator[] values;
@@ -23,14 +24,18 @@ final class ViewRows implements Rows {
     private boolean hasBegun;
     private boolean isOver;
 
-    ViewRows(Plan.Modify plan, ForeignKeys afterwards, TableLayout layout, Execution execution) {
+    ViewRows(
+            Plan.Modify plan,
+            ForeignKeyChecks afterwards,
+            TableLayout layout,
+            Execution execution) {
         this.plan = plan;
         this.execution = execution;
         this.afterwards = afterwards;
         triggers = Objects.requireNonNull(afterwards.triggers(layout));
         input = execution.open(plan.input());
-        values = Expressions.compile(plan.values(), execution);
-        returning = Expressions.compile(plan.returning(), execution);
+        values = Evaluators.compile(plan.values(), execution);
+        returning = Evaluators.compile(plan.returning(), execution);
     }
 
     @Override
@@ -62,19 +67,19 @@ final class ViewRows implements Rows {
     }
 
     private @Nullable Object @Nullable [] insert(@Nullable Object[] row) {
-        return triggers.before('i', null, row) ? row : null;
+        return triggers.before(TriggerEvent.INSERT, null, row) ? row : null;
     }
 
     private @Nullable Object @Nullable [] change(@Nullable Object[] row) {
         @Nullable Object[] before = Arrays.copyOf(row, plan.table().columns().size());
         if (plan.command() == Query.Command.DELETE) {
-            return triggers.before('d', before, null) ? before : null;
+            return triggers.before(TriggerEvent.DELETE, before, null) ? before : null;
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
             now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
         }
-        return triggers.before('u', before, now) ? now : null;
+        return triggers.before(TriggerEvent.UPDATE, before, now) ? now : null;
     }
 
     @Override

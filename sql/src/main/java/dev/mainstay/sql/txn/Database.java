@@ -27,9 +27,9 @@ public interface Database {
 
     /// Returns when a majority has it on disk and this node shows it. 40001 on a conflict, 57P03 if
     /// the outcome is unknown; either way the transaction is over. For the engine's own
-    /// transactions: see [InnerCommits].
+    /// transactions: see [InternalCommits].
     default void commit(Transaction transaction) {
-        InnerCommits.run(() -> {
+        InternalCommits.run(() -> {
             commit(transaction, null, 0);
             return transaction;
         });
@@ -38,19 +38,19 @@ public interface Database {
     /// Commits a client's transaction: an unknown outcome is 08007.
     ///
     /// @param attempt of [#attempt], if the client has given the transaction a key
-    /// @param timeoutMillis see [Replica.Effects]
-    void commit(Transaction transaction, @Nullable Attempt attempt, long timeoutMillis);
+    /// @param timeoutMillis see [ReplicatedStore.Effects]
+    void commit(Transaction transaction, @Nullable IdempotentAttempt attempt, long timeoutMillis);
 
     /// As [#commit], for a session of which earlier commits may be under way; with an author it may
-    /// return before a majority has it. See [EarlyCommits].
+    /// return before a majority has it. See [SessionAsyncCommits].
     void commit(
             Transaction transaction,
-            EarlyCommits session,
-            EarlyCommits.@Nullable Author author,
+            SessionAsyncCommits session,
+            SessionAsyncCommits.@Nullable Author author,
             long timeoutMillis);
 
     /// A transaction begins that its client may have sent before, under the same key.
-    Attempt attempt(String key);
+    IdempotentAttempt attempt(String key);
 
     /// What became of the transactions that were sent under a key until now. `aborted` is final:
     /// one that is still open cannot commit any more. Null if that is forgotten.
@@ -60,7 +60,7 @@ public interface Database {
     /// given up before.
     ///
     /// @param goesOn asked now and then
-    boolean awaitCopies(Copies copies, BooleanSupplier goesOn);
+    boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn);
 
     /// Notes how long one commit has spent in all its calls of [#awaitCopies].
     void waitedForCopies(long nanos);
@@ -94,14 +94,14 @@ public interface Database {
 
     LeaderSnapshots leaderSnapshots();
 
-    /// See [Replica#tryCatchUp].
+    /// See [ReplicatedStore#tryCatchUp].
     void tryCatchUp();
 
     /// Of a node that does not lead.
-    Replay replay();
+    ReplayControl replay();
 
     /// All owners of locks on this node.
-    LockOwners lockOwners();
+    LocalLockOwners lockOwners();
 
     /// A position that contains whatever was committed here until now.
     long lsn();
@@ -128,8 +128,8 @@ public interface Database {
     /// `count` values from the answer on, never given twice.
     long take(byte[] counter, long count);
 
-    /// Has the node that leads count a sequence; see `sequence.Counting`. [Holder.LostException] if
-    /// it does not answer, so that it may or may not have counted.
+    /// Has the node that leads count a sequence; see `sequence.SequenceAllocator`.
+    /// [LockOwner.LostException] if it does not answer, so that it may or may not have counted.
     byte[] countElsewhere(byte[] question);
 
     /// Roughly how many bytes the keys `from <= key < to` take on this node; 0 if it cannot tell.

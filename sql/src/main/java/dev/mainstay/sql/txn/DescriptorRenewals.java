@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
-import dev.mainstay.statemachine.mvcc.Records;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -17,12 +17,12 @@ import java.util.Set;
 /// leader gives the descriptor a new revision. Once for each table is enough, until locks are lost
 /// again.
 final class DescriptorRenewals {
-    private final Replica replica;
+    private final ReplicatedStore replica;
 
     /// Guarded by `this`. Replaced when locks are lost.
     private Set<Key> renewed = new HashSet<>();
 
-    DescriptorRenewals(Replica replica) {
+    DescriptorRenewals(ReplicatedStore replica) {
         this.replica = replica;
     }
 
@@ -54,12 +54,12 @@ final class DescriptorRenewals {
         if (record == null) {
             return true;
         }
-        var value = Arrays.copyOfRange(record, Records.SQL_HEADER, record.length);
+        var value = Arrays.copyOfRange(record, VersionRecords.SQL_HEADER, record.length);
         var effects =
-                new Replica.Effects(
+                new ReplicatedStore.Effects(
                         replica.newId(),
                         List.of(new Write.Put(key, value)),
-                        List.of(new Expect.AtRevision(key, Records.modRevision(record))));
-        return replica.commit(effects) == Replica.Answer.COMMITTED;
+                        List.of(new Expect.AtRevision(key, VersionRecords.modRevision(record))));
+        return replica.commit(effects) == ReplicatedStore.Answer.COMMITTED;
     }
 }

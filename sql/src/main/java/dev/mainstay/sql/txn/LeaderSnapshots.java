@@ -2,7 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.Replica.Effects;
+import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +18,12 @@ public final class LeaderSnapshots {
     /// That this node led in `term` at the time `nanos`, with a state of this revision.
     record Leadership(long term, long nanos, long revision) {}
 
-    private final Replica replica;
+    private final ReplicatedStore replica;
 
     /// The latest that a majority has confirmed. Volatile: written by [#prove].
     private volatile Leadership proven = new Leadership(0, 0, 0);
 
-    LeaderSnapshots(Replica replica) {
+    LeaderSnapshots(ReplicatedStore replica) {
         this.replica = replica;
     }
 
@@ -94,7 +94,7 @@ public final class LeaderSnapshots {
         if (!isProven(assumed)) {
             replica.open(Recency.STRICT).close();
             var epoch = replica.record(Keyspace.CATALOG_EPOCH.bytes());
-            if (Reliance.revision(epoch) > assumed.revision) {
+            if (ReadSet.revision(epoch) > assumed.revision) {
                 throw stale();
             }
         }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.WriteBuffer.Written;
-import dev.mainstay.statemachine.mvcc.Records;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import java.util.Arrays;
 import java.util.Map;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stored rows with a transaction's own writes laid over them. Own writes are looked up anew for
 /// each step, since the transaction may write while it reads.
-final class MergedCursor implements Cursor {
+final class MergedCursor implements KeyCursor {
 
     private static final byte[] NOTHING = {};
 
@@ -85,7 +85,7 @@ final class MergedCursor implements Cursor {
     private boolean takeStored(byte[] found) {
         key = found;
         value = stored.value();
-        offset = Records.SQL_HEADER;
+        offset = VersionRecords.SQL_HEADER;
         step();
         return true;
     }
@@ -131,7 +131,7 @@ final class MergedCursor implements Cursor {
 
     @Override
     public long revision() {
-        return offset == 0 ? 0 : Records.modRevision(value);
+        return offset == 0 ? 0 : VersionRecords.modRevision(value);
     }
 
     @Override

@@ -9,9 +9,9 @@ final class Savepoints {
 
     private final WriteBuffer buffer;
     private final DeferredChecks deferred;
-    private final Moves moves;
-    private final Reliance reliance;
-    private final OwnLocks locks;
+    private final RowMoves moves;
+    private final ReadSet reliance;
+    private final OwnedLocks locks;
     private final TablesInUse tables;
     private final List<Mark> marks = new ArrayList<>();
 
@@ -22,15 +22,15 @@ final class Savepoints {
             int writes,
             DeferredChecks.State deferred,
             int moves,
-            Reliance.State relied,
+            ReadSet.State relied,
             int locks) {}
 
     Savepoints(
             WriteBuffer buffer,
             DeferredChecks deferred,
-            Moves moves,
-            Reliance reliance,
-            OwnLocks locks,
+            RowMoves moves,
+            ReadSet reliance,
+            OwnedLocks locks,
             TablesInUse tables) {
         this.tables = tables;
         this.buffer = buffer;

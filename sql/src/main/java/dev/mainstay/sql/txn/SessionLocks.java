@@ -2,6 +2,9 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -22,9 +25,9 @@ public final class SessionLocks {
     private final int processId;
 
     /// In the leader's lock table, and in this node's (`ha.advisory_lock_scope = node`).
-    final OwnLocks inCluster;
+    final OwnedLocks inCluster;
 
-    private final OwnLocks onNode;
+    private final OwnedLocks onNode;
 
     /// Held while the locks change, since a late unlock runs on another thread.
     private final ReentrantLock use = new ReentrantLock();
@@ -42,7 +45,7 @@ public final class SessionLocks {
             return Key.wrap(key.put((byte) (isPair ? 2 : 1)).putLong(number).array());
         }
 
-        public static Name of(ShownLock advisory) {
+        public static Name of(LockStatus advisory) {
             var key = ByteBuffer.wrap(advisory.request().key().bytes());
             return new Name(key.getLong(2), key.get(1) == 2);
         }
@@ -55,10 +58,10 @@ public final class SessionLocks {
         }
     }
 
-    SessionLocks(LockOwners owners, int processId) {
+    SessionLocks(LocalLockOwners owners, int processId) {
         this.processId = processId;
-        inCluster = new OwnLocks(owners, processId, false);
-        onNode = new OwnLocks(owners, processId, true);
+        inCluster = new OwnedLocks(owners, processId, false);
+        onNode = new OwnedLocks(owners, processId, true);
     }
 
     int processId() {
@@ -70,7 +73,7 @@ public final class SessionLocks {
         return (isShared ? Strength.SHARE : Strength.UPDATE).mode();
     }
 
-    public static boolean isShared(ShownLock advisory) {
+    public static boolean isShared(LockStatus advisory) {
         return advisory.request().mode() == mode(true);
     }
 
@@ -104,7 +107,7 @@ public final class SessionLocks {
         }
     }
 
-    private static boolean take(OwnLocks owner, LockRequest request, Wait wait) {
+    private static boolean take(OwnedLocks owner, LockRequest request, Wait wait) {
         try {
             return owner.take(request, wait);
         } catch (RuntimeException e) {
@@ -146,7 +149,7 @@ public final class SessionLocks {
         }
     }
 
-    private static void reduce(OwnLocks owner, Map<Key, Integer> kept) {
+    private static void reduce(OwnedLocks owner, Map<Key, Integer> kept) {
         var own = new HashMap<>(kept);
         own.keySet().removeIf(key -> (owner.modes(key) & ~kept.getOrDefault(key, 0)) == 0);
         if (!owner.hasLost() && owner.size() == own.size() && allZero(own)) {
@@ -204,7 +207,7 @@ public final class SessionLocks {
     }
 
     /// The advisory lock that the session waits for. Any thread.
-    public @Nullable ShownLock awaited() {
+    public @Nullable LockStatus awaited() {
         var awaited = inCluster.awaited();
         return awaited != null ? awaited : onNode.awaited();
     }

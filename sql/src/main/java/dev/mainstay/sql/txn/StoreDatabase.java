@@ -2,12 +2,13 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockTable;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.ReadView;
-import dev.mainstay.statemachine.mvcc.Records;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -16,20 +17,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions over a [Replica], with this node's locks. Any thread.
+/// Transactions over a [ReplicatedStore], with this node's locks. Any thread.
 public final class StoreDatabase implements Database {
 
     private static final long BLOCK_MAX = 1_024;
     private static final long MOVES_PAUSE_NANOS = 30_000_000_000L;
 
-    private final Replica replica;
-    private final NodeLocks locks;
-    private final LockOwners owners;
-    private final Attempts attempts;
+    private final ReplicatedStore replica;
+    private final LeaderLocks locks;
+    private final LocalLockOwners owners;
+    private final IdempotentAttempts attempts;
     private final LeaderSnapshots leaderSnapshots;
 
-    private final OwnNumbers numbers = new OwnNumbers();
-    private final PromisedCommits promised;
+    private final LocalTransactionIds numbers = new LocalTransactionIds();
+    private final AsyncCommits promised;
     private final ExportedViews exported = new ExportedViews();
 
     /// Guarded by itself: what is left of the numbers taken from the log.
@@ -42,13 +43,13 @@ public final class StoreDatabase implements Database {
 
     private record Block(long next, long end, long size) {}
 
-    public StoreDatabase(Replica replica) {
+    public StoreDatabase(ReplicatedStore replica) {
         this.replica = replica;
-        owners = new LockOwners(replica);
+        owners = new LocalLockOwners(replica);
         locks = owners.locks();
-        attempts = new Attempts(replica);
+        attempts = new IdempotentAttempts(replica);
         leaderSnapshots = new LeaderSnapshots(replica);
-        promised = new PromisedCommits(replica, numbers);
+        promised = new AsyncCommits(replica, numbers);
     }
 
     @Override
@@ -73,7 +74,7 @@ public final class StoreDatabase implements Database {
     }
 
     /// For the transactions of other nodes, while this one leads.
-    public NodeLocks locks() {
+    public LeaderLocks locks() {
         return locks;
     }
 
@@ -87,11 +88,11 @@ public final class StoreDatabase implements Database {
         var transaction = begin(Transaction.Isolation.READ_COMMITTED, false, 0);
         try {
             transaction.beginStatement(false);
-            Leftovers.abandon(transaction, id -> !numbers.isOpen(id) && !locks.isForeign(id));
+            DeadRanges.abandon(transaction, id -> !numbers.isOpen(id) && !locks.isForeign(id));
             forgetMoves(transaction);
             commit(transaction);
             attempts.forgetOld();
-            return Leftovers.deletePiece(replica);
+            return DeadRanges.deletePiece(replica);
         } catch (RuntimeException e) {
             rollback(transaction);
             throw e;
@@ -102,7 +103,7 @@ public final class StoreDatabase implements Database {
     private void forgetMoves(Transaction transaction) {
         long now = System.nanoTime();
         if (now - movesDue >= 0) {
-            Moves.forget(transaction, movesUntil);
+            RowMoves.forget(transaction, movesUntil);
             movesDue = now + MOVES_PAUSE_NANOS;
             try (var view = replica.open()) {
                 movesUntil = view.position().revision();
@@ -111,7 +112,7 @@ public final class StoreDatabase implements Database {
     }
 
     @Override
-    public Attempt attempt(String key) {
+    public IdempotentAttempt attempt(String key) {
         return attempts.next(key);
     }
 
@@ -121,7 +122,8 @@ public final class StoreDatabase implements Database {
     }
 
     @Override
-    public void commit(Transaction transaction, @Nullable Attempt attempt, long timeoutMillis) {
+    public void commit(
+            Transaction transaction, @Nullable IdempotentAttempt attempt, long timeoutMillis) {
         commit(
                 (StoreTransaction) transaction,
                 attempt,
@@ -132,13 +134,15 @@ public final class StoreDatabase implements Database {
                                 guarded(transaction, effects, timeoutMillis)));
     }
 
-    private Replica.Answer propose(
-            StoreTransaction transaction, @Nullable Attempt attempt, Replica.Effects effects) {
+    private ReplicatedStore.Answer propose(
+            StoreTransaction transaction,
+            @Nullable IdempotentAttempt attempt,
+            ReplicatedStore.Effects effects) {
         if (attempt == null) {
             return replica.commitForClient(effects);
         }
         if (attempt.isCommitted()) {
-            return Replica.Answer.COMMITTED;
+            return ReplicatedStore.Answer.COMMITTED;
         }
         numbers.proposeAs(transaction.number.known(), effects.id());
         return attempts.commit(attempt.key(), effects);
@@ -147,8 +151,8 @@ public final class StoreDatabase implements Database {
     @Override
     public void commit(
             Transaction transaction,
-            EarlyCommits session,
-            EarlyCommits.@Nullable Author author,
+            SessionAsyncCommits session,
+            SessionAsyncCommits.@Nullable Author author,
             long timeoutMillis) {
         var mine = (StoreTransaction) transaction;
         commit(
@@ -164,13 +168,13 @@ public final class StoreDatabase implements Database {
 
     private void commit(
             StoreTransaction mine,
-            @Nullable Attempt attempt,
-            Function<Replica.Effects, Replica.Answer> log) {
-        new Commit(replica, numbers, attempts, mine, attempt).run(log);
+            @Nullable IdempotentAttempt attempt,
+            Function<ReplicatedStore.Effects, ReplicatedStore.Answer> log) {
+        new TransactionCommit(replica, numbers, attempts, mine, attempt).run(log);
     }
 
     @Override
-    public boolean awaitCopies(Copies copies, BooleanSupplier goesOn) {
+    public boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn) {
         return replica.awaitCopies(copies, goesOn);
     }
 
@@ -236,8 +240,8 @@ public final class StoreDatabase implements Database {
     }
 
     /// The effects as they go into the log.
-    private Replica.Effects guarded(
-            Transaction transaction, Replica.Effects effects, long timeoutMillis) {
+    private ReplicatedStore.Effects guarded(
+            Transaction transaction, ReplicatedStore.Effects effects, long timeoutMillis) {
         var assumed = ((StoreTransaction) transaction).views.assumed;
         return leaderSnapshots.guard(assumed, effects).within(timeoutMillis);
     }
@@ -263,12 +267,12 @@ public final class StoreDatabase implements Database {
     }
 
     @Override
-    public Replay replay() {
+    public ReplayControl replay() {
         return replica.replay();
     }
 
     @Override
-    public LockOwners lockOwners() {
+    public LocalLockOwners lockOwners() {
         return owners;
     }
 
@@ -319,7 +323,7 @@ public final class StoreDatabase implements Database {
     @Override
     public byte[] countElsewhere(byte[] question) {
         // A leader of an older build passes on the 08007 of its own commit.
-        return InnerCommits.run(() -> replica.countElsewhere(question));
+        return InternalCommits.run(() -> replica.countElsewhere(question));
     }
 
     @Override
@@ -330,15 +334,17 @@ public final class StoreDatabase implements Database {
     private long reserve(byte[] counter, long size) {
         while (true) {
             var record = replica.record(counter);
-            long next = record == null ? 1 : ByteBuffer.wrap(record).getLong(Records.SQL_HEADER);
+            long next =
+                    record == null ? 1 : ByteBuffer.wrap(record).getLong(VersionRecords.SQL_HEADER);
             var key = Key.wrap(counter);
             var expect =
                     record == null
                             ? new Expect.Absent(key)
-                            : new Expect.AtRevision(key, Records.modRevision(record));
+                            : new Expect.AtRevision(key, VersionRecords.modRevision(record));
             var write = new Write.Put(key, ByteBuffer.allocate(8).putLong(next + size).array());
-            var effects = new Replica.Effects(replica.newId(), List.of(write), List.of(expect));
-            if (replica.commit(effects) == Replica.Answer.COMMITTED) {
+            var effects =
+                    new ReplicatedStore.Effects(replica.newId(), List.of(write), List.of(expect));
+            if (replica.commit(effects) == ReplicatedStore.Answer.COMMITTED) {
                 return next;
             }
         }

@@ -2,6 +2,10 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
@@ -11,8 +15,8 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction over a [Replica]: reads a view, keeps its writes in memory, and at the end becomes
-/// one command that says what it relied on.
+/// A transaction over a [ReplicatedStore]: reads a view, keeps its writes in memory, and at the end
+/// becomes one command that says what it relied on.
 final class StoreTransaction implements Transaction {
 
     /// Beyond it fresh rows are sent ahead.
@@ -21,22 +25,22 @@ final class StoreTransaction implements Transaction {
     /// What goes into one command together.
     private static final long COMMAND_BYTES = 1 << 20;
 
-    private final Replica replica;
+    private final ReplicatedStore replica;
 
-    final TransactionNumber number;
-    final OwnLocks locks;
+    final TransactionId number;
+    final OwnedLocks locks;
     final SessionLocks session;
     private final Isolation isolation;
     private final boolean isReadOnly;
     final WriteBuffer buffer = new WriteBuffer();
-    private final FreshRanges fresh;
-    private final Reliance reliance;
+    private final PrivateRanges fresh;
+    private final ReadSet reliance;
 
     private final TablesInUse tables;
 
     private final DeferredChecks deferred = new DeferredChecks();
-    final Views views = new Views();
-    private final Claims claims;
+    final StatementViews views = new StatementViews();
+    private final PendingLocks claims;
 
     private int command;
 
@@ -48,30 +52,30 @@ final class StoreTransaction implements Transaction {
     /// Volatile: set by other threads.
     private volatile boolean isCancelled;
 
-    private final Moves moves;
+    private final RowMoves moves;
 
     private final Savepoints savepoints;
 
     StoreTransaction(
-            Replica replica,
+            ReplicatedStore replica,
             LongConsumer begun,
-            LockOwners owners,
+            LocalLockOwners owners,
             SessionLocks session,
             Isolation isolation,
             boolean isReadOnly,
             long lockTimeoutNanos) {
         this.replica = replica;
-        number = new TransactionNumber(replica, begun);
+        number = new TransactionId(replica, begun);
         this.session = session;
-        this.locks = new OwnLocks(owners, session.processId(), false);
+        this.locks = new OwnedLocks(owners, session.processId(), false);
         locks.setTimeout(lockTimeoutNanos);
         this.isolation = isolation;
         this.isReadOnly = isReadOnly;
-        fresh = new FreshRanges(replica, buffer, () -> locks.announce(number.publish()));
-        reliance = new Reliance(fresh);
+        fresh = new PrivateRanges(replica, buffer, () -> locks.announce(number.publish()));
+        reliance = new ReadSet(fresh);
         tables = new TablesInUse(this, replica, reliance);
-        claims = new Claims(replica, locks);
-        moves = new Moves(this, replica, fresh);
+        claims = new PendingLocks(replica, locks);
+        moves = new RowMoves(this, replica, fresh);
 
         savepoints = new Savepoints(buffer, deferred, moves, reliance, locks, tables);
     }
@@ -122,7 +126,7 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public int seenCommand() {
-        return seen().command();
+        return views.seen().command();
     }
 
     @Override
@@ -133,10 +137,6 @@ final class StoreTransaction implements Transaction {
     /// Sees another one's state, before its first statement.
     void adopt(ReadView view) {
         views.begin(view, command);
-    }
-
-    private Views.Seen seen() {
-        return views.seen();
     }
 
     @Override
@@ -161,7 +161,7 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public @Nullable Row get(byte[] key) {
-        var now = seen();
+        var now = views.seen();
         var own = buffer.get(key);
         var visible = own == null ? null : own.seenBy(now.command());
         if (visible != null) {
@@ -180,12 +180,12 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public @Nullable Row getCommitted(byte[] key) {
-        return Row.of(seen().view().record(key));
+        return Row.of(views.seen().view().record(key));
     }
 
     @Override
-    public Cursor scanCommitted(byte[] from, byte[] to) {
-        var stored = seen().view().records(from, to, false);
+    public KeyCursor scanCommitted(byte[] from, byte[] to) {
+        var stored = views.seen().view().records(from, to, false);
         return new MergedCursor(stored, new WriteBuffer(), 0, from, to, false);
     }
 
@@ -199,8 +199,8 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
-    public Cursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
-        var now = seen();
+    public KeyCursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
+        var now = views.seen();
         var ahead = fresh.view(from, now.command());
         if (ahead != null) {
             return merged(ahead, now.command(), from, to, isDescending);
@@ -214,7 +214,7 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
-    public Cursor scanNewest(byte[] from, byte @Nullable [] to) {
+    public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
         // The cursor keeps the state that it walks, which lacks what is sent ahead meanwhile.
         var own = fresh.contains(from) ? buffer.copy(from, to) : buffer;
         try (var view = replica.open()) {
@@ -223,7 +223,7 @@ final class StoreTransaction implements Transaction {
         }
     }
 
-    private Cursor merged(
+    private KeyCursor merged(
             ReadView view, int command, byte[] from, byte @Nullable [] to, boolean isDescending) {
         var stored = view.records(from, to, isDescending);
         return new MergedCursor(stored, buffer, command, from, to, isDescending);
@@ -269,7 +269,7 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public void deleteRange(byte[] from, byte[] to) {
-        put(Leftovers.key(Leftovers.LEFT, from), to);
+        put(DeadRanges.key(DeadRanges.LEFT, from), to);
     }
 
     @Override
@@ -296,7 +296,7 @@ final class StoreTransaction implements Transaction {
         if (isolation != Isolation.READ_COMMITTED
                 && key[0] != Keyspace.CATALOG
                 && !hasWritten(key)) {
-            Reliance.checkUnchanged(replica.record(key), seen().view().record(key), strength);
+            ReadSet.checkUnchanged(replica.record(key), views.seen().view().record(key), strength);
         }
     }
 
@@ -347,7 +347,7 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
-    public @Nullable ShownLock awaitedLock() {
+    public @Nullable LockStatus awaitedLock() {
         return locks.awaited();
     }
 
@@ -358,7 +358,7 @@ final class StoreTransaction implements Transaction {
 
     @Override
     public boolean relyOnTable(int relation, byte[] descriptor) {
-        return tables.use(relation, descriptor, TableLock.ROW_EXCLUSIVE);
+        return tables.use(relation, descriptor, TableLockMode.ROW_EXCLUSIVE);
     }
 
     /// Whether it has written or deleted a key.
@@ -367,7 +367,7 @@ final class StoreTransaction implements Transaction {
     }
 
     @Override
-    public Moves moves() {
+    public RowMoves moves() {
         return moves;
     }
 
@@ -375,14 +375,14 @@ final class StoreTransaction implements Transaction {
     public boolean hasJustWritten(byte[] key) {
         var own = buffer.get(key);
         return own != null
-                ? own.command() >= seen().command()
-                : fresh.hasJustSent(key, seen().command());
+                ? own.command() >= views.seen().command()
+                : fresh.hasJustSent(key, views.seen().command());
     }
 
     @Override
     public boolean hasCodeWritten(byte[] key) {
         var own = buffer.get(key);
-        return own != null && own.firstDepthSince(seen().command()) > views.depth();
+        return own != null && own.firstDepthSince(views.seen().command()) > views.depth();
     }
 
     @Override
@@ -471,7 +471,7 @@ final class StoreTransaction implements Transaction {
     }
 
     /// Null if there is nothing to commit.
-    Replica.@Nullable Effects effects() {
+    ReplicatedStore.@Nullable Effects effects() {
         if (!deferred.isEmpty()) {
             beginStatement(false);
             deferred.set(null, false);
@@ -481,12 +481,12 @@ final class StoreTransaction implements Transaction {
         }
 
         if (buffer.bytes() > COMMAND_BYTES) {
-            fresh.sendAhead(FreshRanges.ALL, number.get());
+            fresh.sendAhead(PrivateRanges.ALL, number.get());
         }
         var writes = buffer.writes();
         var relied = reliance.keys();
         fresh.finish(writes, relied, reliance.ranges());
-        return new Replica.Effects(
+        return new ReplicatedStore.Effects(
                 number.get(), reliance.rangesAt(), 0, writes, relied, reliance.ranges());
     }
 

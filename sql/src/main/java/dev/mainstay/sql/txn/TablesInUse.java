@@ -2,6 +2,8 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,9 +17,9 @@ import java.util.Set;
 /// then on the lock keeps out all DDL that matters to it.
 public final class TablesInUse {
     private final StoreTransaction transaction;
-    private final Replica replica;
-    private final OwnLocks locks;
-    private final Reliance reliance;
+    private final ReplicatedStore replica;
+    private final OwnedLocks locks;
+    private final ReadSet reliance;
 
     /// Tables that are locked and were found unchanged, with the set of modes.
     private final Map<Integer, Integer> checked = new HashMap<>();
@@ -33,7 +35,7 @@ public final class TablesInUse {
 
     private boolean locksReads;
 
-    TablesInUse(StoreTransaction transaction, Replica replica, Reliance reliance) {
+    TablesInUse(StoreTransaction transaction, ReplicatedStore replica, ReadSet reliance) {
         this.transaction = transaction;
         this.replica = replica;
         this.locks = transaction.locks;
@@ -50,7 +52,7 @@ public final class TablesInUse {
             return false;
         }
         isLockNewer = true;
-        if (mode >= TableLock.SHARE && !replica.allows(Feature.FENCED_LOCKS)) {
+        if (mode >= TableLockMode.SHARE && !replica.allows(Feature.FENCED_LOCKS)) {
             renew(descriptor);
         }
         return true;
@@ -58,10 +60,10 @@ public final class TablesInUse {
 
     /// See [DescriptorRenewals]. The new revision is no change that this transaction fails for.
     private void renew(byte[] descriptor) {
-        long before = Reliance.revision(replica.record(descriptor));
+        long before = ReadSet.revision(replica.record(descriptor));
         locks.renew(transaction.number.get(), descriptor);
         replica.open(Recency.STRICT).close();
-        reliance.renew(Key.wrap(descriptor), before, Reliance.revision(replica.record(descriptor)));
+        reliance.renew(Key.wrap(descriptor), before, ReadSet.revision(replica.record(descriptor)));
     }
 
     /// Whether reading takes table locks from now on. A standby's session takes none.
@@ -72,10 +74,10 @@ public final class TablesInUse {
     /// Takes ACCESS SHARE on a table that a statement will read. False if DDL has changed the table
     /// since the snapshot, which keeps the table as it was.
     public boolean lockForReading(int relation, byte[] descriptor) {
-        if (!locksReads || locks.holds(LockRequest.ofTable(relation, TableLock.ACCESS_SHARE))) {
+        if (!locksReads || locks.holds(LockRequest.ofTable(relation, TableLockMode.ACCESS_SHARE))) {
             return true;
         }
-        var _ = lock(relation, descriptor, TableLock.ACCESS_SHARE, Wait.BLOCK);
+        var _ = lock(relation, descriptor, TableLockMode.ACCESS_SHARE, Wait.BLOCK);
         // With READ COMMITTED the caller renews its snapshot anyway.
         return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(descriptor);
     }
@@ -112,8 +114,7 @@ public final class TablesInUse {
             return true;
         }
         var seen = transaction.getCommitted(descriptor);
-        return (seen == null ? 0 : seen.revision())
-                == Reliance.revision(replica.record(descriptor));
+        return (seen == null ? 0 : seen.revision()) == ReadSet.revision(replica.record(descriptor));
     }
 
     /// Whether the transaction has written or deleted a catalog object.

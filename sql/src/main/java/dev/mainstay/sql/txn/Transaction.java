@@ -1,6 +1,7 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.statemachine.mvcc.Records;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,8 @@ public interface Transaction {
         static @Nullable Row of(byte @Nullable [] record) {
             return record == null
                     ? null
-                    : new Row(record, Records.SQL_HEADER, Records.modRevision(record));
+                    : new Row(
+                            record, VersionRecords.SQL_HEADER, VersionRecords.modRevision(record));
         }
     }
 
@@ -122,17 +124,17 @@ public interface Transaction {
     @Nullable Row getCommitted(byte[] key);
 
     /// As [#scan] forwards, without own writes, and not relied on.
-    Cursor scanCommitted(byte[] from, byte[] to);
+    KeyCursor scanCommitted(byte[] from, byte[] to);
 
     /// The newest committed state of a key, or this transaction's write, whatever the view: for
     /// uniqueness and foreign keys, and for a row whose lock has been waited for. Hold its lock.
     @Nullable Row getNewest(byte[] key);
 
     /// Rows `from <= key < to`. With SERIALIZABLE the range is validated at commit.
-    Cursor scan(byte[] from, byte @Nullable [] to, boolean isDescending);
+    KeyCursor scan(byte[] from, byte @Nullable [] to, boolean isDescending);
 
     /// As [#scan], of the newest committed state and all own writes.
-    Cursor scanNewest(byte[] from, byte @Nullable [] to);
+    KeyCursor scanNewest(byte[] from, byte @Nullable [] to);
 
     void put(byte[] key, byte[] value);
 
@@ -173,17 +175,17 @@ public interface Transaction {
     /// From now on locks are waited for at most so long; 0 is for ever.
     void setLockTimeout(long millis);
 
-    /// Locks a table in a mode of [TableLock]; false only with [Wait#NEVER].
+    /// Locks a table in a mode of [TableLockMode]; false only with [Wait#NEVER].
     boolean lockTable(int relation, byte[] descriptor, int mode, Wait wait);
 
     /// [TablesInUse#use] for a table whose rows are about to be written.
     boolean relyOnTable(int relation, byte[] descriptor);
 
     /// The lock that it waits for, or null. Any thread.
-    @Nullable ShownLock awaitedLock();
+    @Nullable LockStatus awaitedLock();
 
     /// Where rows are whose keys have changed.
-    Moves moves();
+    RowMoves moves();
 
     /// Whether the present command wrote or deleted this key, or code within it.
     boolean hasJustWritten(byte[] key);

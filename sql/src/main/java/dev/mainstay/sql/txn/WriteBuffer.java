@@ -2,7 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.memory.Growth;
+import dev.mainstay.sql.memory.GrowthCheck;
 import dev.mainstay.sql.memory.NodeHeap;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -28,7 +28,7 @@ final class WriteBuffer {
     /// Keys in the order of their writes, for going back.
     private final List<byte[]> order = new ArrayList<>();
 
-    private final Growth room = new Growth();
+    private final GrowthCheck room = new GrowthCheck();
 
     /// @param value null for a deletion
     /// @param depth how many statements waited for the code that wrote it

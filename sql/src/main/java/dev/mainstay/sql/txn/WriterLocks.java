@@ -5,6 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Map;
 import java.util.Set;
@@ -18,18 +19,18 @@ public final class WriterLocks {
     private static final Set<String> DATA_ERROR_CLASSES = Set.of("22", "23", "44", "P0");
 
     private final Transaction transaction;
-    private final Replica replica;
-    private final OwnLocks locks;
-    private final Reliance reliance;
+    private final ReplicatedStore replica;
+    private final OwnedLocks locks;
+    private final ReadSet reliance;
 
     /// Whether the transaction has written a key, or the key lies in a range that it has made.
     private final Predicate<byte[]> isOwn;
 
     WriterLocks(
             Transaction transaction,
-            Replica replica,
-            OwnLocks locks,
-            Reliance reliance,
+            ReplicatedStore replica,
+            OwnedLocks locks,
+            ReadSet reliance,
             Predicate<byte[]> isOwn) {
         this.reliance = reliance;
         this.transaction = transaction;
@@ -96,7 +97,7 @@ public final class WriterLocks {
         if (transaction.isolation() == Isolation.SERIALIZABLE
                 && isAfterSnapshot(key)
                 && (reliance.covers(key) || reliance.covers(row))) {
-            throw Reliance.readsChanged();
+            throw ReadSet.readsChanged();
         }
     }
 

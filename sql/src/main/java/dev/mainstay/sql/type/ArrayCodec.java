@@ -3,7 +3,7 @@ package dev.mainstay.sql.type;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.memory.ByteSink;
+import dev.mainstay.sql.memory.CheckedByteStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,7 +40,7 @@ public record ArrayCodec(PgType element) implements Codec {
         try {
             return read(ByteBuffer.wrap(binary), typmod);
         } catch (BufferUnderflowException e) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
     }
 
@@ -61,15 +61,15 @@ public record ArrayCodec(PgType element) implements Codec {
             count = Math.multiplyExact(count, Math.max(0, lengths[i]));
             // Each element has a length of four bytes, so a bad count cannot take memory.
             if (count > in.remaining()) {
-                throw Binary.tooShort();
+                throw BinaryInput.tooShort();
             }
         }
         @Nullable Object[] elements = new @Nullable Object[(int) count];
         for (int i = 0; i < elements.length; i++) {
-            elements[i] = Binary.value(in, element, typmod);
+            elements[i] = BinaryInput.value(in, element, typmod);
         }
         if (in.hasRemaining()) {
-            throw Binary.malformed();
+            throw BinaryInput.malformed();
         }
         return count == 0
                 ? PgArray.of(element)
@@ -113,7 +113,7 @@ public record ArrayCodec(PgType element) implements Codec {
 
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var array = (PgArray) value;
-        var bytes = new ByteSink(20 + array.elements().length * 8);
+        var bytes = new CheckedByteStream(20 + array.elements().length * 8);
         try (var out = new DataOutputStream(bytes)) {
             out.writeInt(array.dimensions());
             out.writeInt(hasNull(array) ? 1 : 0);
@@ -123,7 +123,7 @@ public record ArrayCodec(PgType element) implements Codec {
                 out.writeInt(array.lowerBounds()[i]);
             }
             for (var part : array.elements()) {
-                Binary.write(out, array.elementType(), part, form);
+                BinaryInput.write(out, array.elementType(), part, form);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

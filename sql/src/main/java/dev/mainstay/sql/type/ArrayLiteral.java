@@ -220,7 +220,7 @@ final class ArrayLiteral {
     }
 
     private void endItem(char c) {
-        Room.check(ELEMENT_BYTES * (long) elements.size());
+        ValueLimit.check(ELEMENT_BYTES * (long) elements.size());
         switch (after) {
             case PLAIN -> {
                 element.setLength(elementEnd);

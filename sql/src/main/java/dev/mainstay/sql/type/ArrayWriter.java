@@ -59,7 +59,7 @@ final class ArrayWriter {
     }
 
     private void append(String element, char delimiter) {
-        Room.check((long) text.length() + element.length());
+        ValueLimit.check((long) text.length() + element.length());
         if (!needsQuotes(element, delimiter)) {
             text.append(element);
             return;
@@ -68,7 +68,7 @@ final class ArrayWriter {
         for (int i = 0; i < element.length(); i++) {
             char c = element.charAt(i);
             if (c == '"' || c == '\\') {
-                Room.check(text.length());
+                ValueLimit.check(text.length());
                 text.append('\\');
             }
             text.append(c);

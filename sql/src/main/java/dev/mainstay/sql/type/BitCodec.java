@@ -83,7 +83,7 @@ public final class BitCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length < 4) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
         var in = ByteBuffer.wrap(binary);
         int length = in.getInt();
@@ -96,7 +96,7 @@ public final class BitCodec implements Codec {
         var bytes = new byte[Math.min(BitString.byteCount(length), in.remaining())];
         in.get(bytes);
         if (in.hasRemaining() || bytes.length < BitString.byteCount(length)) {
-            throw in.hasRemaining() ? Binary.malformed() : Binary.tooShort();
+            throw in.hasRemaining() ? BinaryInput.malformed() : BinaryInput.tooShort();
         }
         // Bits behind the end are cleared on the way down.
         return new BitString(bytes.length * 8, bytes).resize(length);

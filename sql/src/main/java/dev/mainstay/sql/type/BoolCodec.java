@@ -31,7 +31,7 @@ final class BoolCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        return Binary.fixed(binary, 1).get() != 0;
+        return BinaryInput.fixed(binary, 1).get() != 0;
     }
 
     @Override

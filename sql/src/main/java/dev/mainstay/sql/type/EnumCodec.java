@@ -57,7 +57,7 @@ public final class EnumCodec implements Codec {
         if (stored != null) {
             return stored;
         }
-        return parse(Binary.text(binary), typmod, Formats.DEFAULT);
+        return parse(BinaryInput.text(binary), typmod, Formats.DEFAULT);
     }
 
     @Override

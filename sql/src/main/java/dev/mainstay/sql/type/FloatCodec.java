@@ -17,7 +17,7 @@ final class FloatCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        return Binary.fixed(binary, 8).getDouble();
+        return BinaryInput.fixed(binary, 8).getDouble();
     }
 
     @Override
@@ -58,7 +58,7 @@ final class FloatCodec implements Codec {
 
         @Override
         public Object decode(byte[] binary, int typmod) {
-            return Binary.fixed(binary, 4).getFloat();
+            return BinaryInput.fixed(binary, 4).getFloat();
         }
 
         @Override

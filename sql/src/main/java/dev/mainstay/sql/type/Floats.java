@@ -37,8 +37,8 @@ public final class Floats {
     public static double toDouble(Numeric value) {
         if (value.isSmall()
                 && Math.abs(value.smallValue()) <= MAX_EXACT
-                && value.scale() < Tens.COUNT) {
-            return value.smallValue() / (double) Tens.POWERS[value.scale()];
+                && value.scale() < PowersOfTen.COUNT) {
+            return value.smallValue() / (double) PowersOfTen.POWERS[value.scale()];
         }
         return FloatText.readDouble(value.toString());
     }

@@ -40,7 +40,7 @@ public final class InetText {
 
     private static @Nullable Inet readShort(String text, int bits, boolean isCidr) {
         var address = new byte[4];
-        var parts = Room.split(text, "\\.");
+        var parts = ValueLimit.split(text, "\\.");
         if (parts.length > 4) {
             return null;
         }
@@ -100,7 +100,7 @@ public final class InetText {
     /// Answers how many bytes were read, -1 if there is something else than words.
     private static int readWords(String text, byte[] address, int start) {
         int at = start;
-        var parts = Room.split(text, ":");
+        var parts = ValueLimit.split(text, ":");
         for (int i = 0; i < parts.length; i++) {
             var part = parts[i];
             if (part.indexOf('.') >= 0 && i == parts.length - 1 && at <= 12) {

@@ -63,7 +63,7 @@ final class IntegerCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        var in = Binary.fixed(binary, size);
+        var in = BinaryInput.fixed(binary, size);
         return switch (size) {
             case 2 -> in.getShort();
             case 4 -> in.getInt();

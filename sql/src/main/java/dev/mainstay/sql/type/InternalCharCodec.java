@@ -49,7 +49,7 @@ final class InternalCharCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        return ofByte(Binary.fixed(binary, 1).get() & 0xFF);
+        return ofByte(BinaryInput.fixed(binary, 1).get() & 0xFF);
     }
 
     @Override

@@ -52,7 +52,7 @@ final class MacCodec implements Codec {
         if (text.indexOf(':') >= 0 && text.indexOf('-') >= 0) {
             return "";
         }
-        var parts = Room.split(text, "[:.-]");
+        var parts = ValueLimit.split(text, "[:.-]");
         if (parts.length == 6 && text.indexOf('.') < 0) {
             var all = new StringBuilder();
             for (var part : parts) {
@@ -78,7 +78,7 @@ final class MacCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length != size) {
-            throw binary.length < size ? Binary.tooShort() : Binary.malformed();
+            throw binary.length < size ? BinaryInput.tooShort() : BinaryInput.malformed();
         }
         long value = 0;
         for (byte b : binary) {

@@ -109,16 +109,16 @@ public record MultirangeCodec(PgType range, RangeCodec ranges) implements Codec 
             int count = in.getInt();
             var parts = new CheckedList<PgRange>();
             for (int i = 0; i < count; i++) {
-                if (Binary.value(in, range, typmod) instanceof PgRange part) {
+                if (BinaryInput.value(in, range, typmod) instanceof PgRange part) {
                     parts.add(part);
                 }
             }
             if (in.hasRemaining()) {
-                throw Binary.malformed();
+                throw BinaryInput.malformed();
             }
             return of(parts);
         } catch (BufferUnderflowException e) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
     }
 

@@ -150,15 +150,15 @@ public final class Numeric implements Comparable<Numeric> {
     /// Whether the digits fit a `long` at that scale; a sum of two such may overflow still.
     private boolean fitsAt(int to) {
         int power = to - scale;
-        if (big != null || power >= Tens.COUNT) {
+        if (big != null || power >= PowersOfTen.COUNT) {
             return false;
         }
-        long limit = Long.MAX_VALUE / 2 / Tens.POWERS[power];
+        long limit = Long.MAX_VALUE / 2 / PowersOfTen.POWERS[power];
         return small < limit && small > -limit;
     }
 
     private long smallAt(int to) {
-        return small * Tens.POWERS[to - scale];
+        return small * PowersOfTen.POWERS[to - scale];
     }
 
     public Numeric subtract(Numeric other) {
@@ -211,8 +211,8 @@ public final class Numeric implements Comparable<Numeric> {
     public Numeric divide(Numeric other, int to) {
         checkDivisor(other);
         int power = to + other.scale - scale;
-        if (power >= 0 && power < Tens.COUNT && big == null && other.big == null) {
-            long factor = Tens.POWERS[power];
+        if (power >= 0 && power < PowersOfTen.COUNT && big == null && other.big == null) {
+            long factor = PowersOfTen.POWERS[power];
             long dividend = small * factor;
             if (Math.multiplyHigh(small, factor) == dividend >> 63 && small != Long.MIN_VALUE) {
                 return new Numeric(divideRounded(dividend, other.small), null, to);

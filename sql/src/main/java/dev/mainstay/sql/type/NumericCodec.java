@@ -50,7 +50,7 @@ public final class NumericCodec implements Codec {
             throw InputErrors.invalidSyntax("numeric", text);
         }
         int scale = point < 0 ? 0 : end - point - 1;
-        if (end == word.length() && digits < Tens.COUNT) {
+        if (end == word.length() && digits < PowersOfTen.COUNT) {
             return Numeric.of(small(word, first), scale);
         }
         return big(word.substring(0, end), exponent(word, end, text));
@@ -167,7 +167,7 @@ public final class NumericCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length < 8) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
         var in = ByteBuffer.wrap(binary);
         int groups = in.getShort() & 0xFFFF;
@@ -175,7 +175,7 @@ public final class NumericCodec implements Codec {
         int sign = in.getShort() & 0xFFFF;
         int scale = in.getShort() & 0xFFFF;
         if (in.remaining() != groups * 2) {
-            throw in.remaining() < groups * 2 ? Binary.tooShort() : Binary.malformed();
+            throw in.remaining() < groups * 2 ? BinaryInput.tooShort() : BinaryInput.malformed();
         }
         return switch (sign) {
             case NAN -> Numeric.NAN;
@@ -254,7 +254,7 @@ public final class NumericCodec implements Codec {
             return groups(unscaled.toString());
         }
         long rest = unscaled.longValue();
-        var groups = new short[(Tens.digits(rest) + 3) / 4];
+        var groups = new short[(PowersOfTen.digits(rest) + 3) / 4];
         for (int i = groups.length - 1; i >= 0; i--) {
             groups[i] = (short) (rest % 10_000);
             rest /= 10_000;

@@ -58,7 +58,7 @@ public final class NumericScale {
     public static int exponent(Numeric number) {
         int digits =
                 number.isSmall()
-                        ? Tens.digits(number.smallValue())
+                        ? PowersOfTen.digits(number.smallValue())
                         : new BigDecimal(number.unscaled()).precision();
         return digits - number.scale() - 1;
     }
@@ -69,12 +69,14 @@ public final class NumericScale {
             return 0;
         }
         int shift = weight(number) * GROUP + number.scale();
-        if (number.isSmall() && Math.abs(shift) < Tens.COUNT) {
+        if (number.isSmall() && Math.abs(shift) < PowersOfTen.COUNT) {
             // The smallest long has no absolute value, so the sign goes last.
             long digits = number.smallValue();
             return (int)
                     Math.abs(
-                            shift < 0 ? digits * Tens.POWERS[-shift] : digits / Tens.POWERS[shift]);
+                            shift < 0
+                                    ? digits * PowersOfTen.POWERS[-shift]
+                                    : digits / PowersOfTen.POWERS[shift]);
         }
         return firstGroup(number.toBigDecimal(), weight(number));
     }

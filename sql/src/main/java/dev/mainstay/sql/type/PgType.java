@@ -1,5 +1,8 @@
 package dev.mainstay.sql.type;
 
+import dev.mainstay.sql.kind.TypeCategory;
+import dev.mainstay.sql.kind.TypeKind;
+
 /// A type as `pg_type` describes it. Oids that do not apply are 0.
 ///
 /// @param kind b base, c composite, d domain, e enum, p pseudo, r range, m multirange
@@ -10,9 +13,9 @@ public record PgType(
         int oid,
         int namespace,
         String name,
-        char kind,
+        TypeKind kind,
         int length,
-        char category,
+        TypeCategory category,
         boolean isPreferred,
         char delimiter,
         int element,
@@ -25,6 +28,6 @@ public record PgType(
 
     /// Whether its values are [PgArray]s: arrays, int2vector and oidvector.
     public boolean isArray() {
-        return category == 'A' && length == -1 && element != 0;
+        return category == TypeCategory.ARRAY && length == -1 && element != 0;
     }
 }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type;
 
-import dev.mainstay.sql.memory.ByteSink;
+import dev.mainstay.sql.memory.CheckedByteStream;
 import dev.mainstay.sql.type.PgRange.Bound;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -66,16 +66,18 @@ public record RangeCodec(PgType element) implements Codec {
             if ((flags & EMPTY) != 0) {
                 return PgRange.EMPTY;
             }
-            var lower = (flags & LOWER_INFINITE) != 0 ? null : Binary.value(in, element, typmod);
-            var upper = (flags & UPPER_INFINITE) != 0 ? null : Binary.value(in, element, typmod);
+            var lower =
+                    (flags & LOWER_INFINITE) != 0 ? null : BinaryInput.value(in, element, typmod);
+            var upper =
+                    (flags & UPPER_INFINITE) != 0 ? null : BinaryInput.value(in, element, typmod);
             if (in.hasRemaining()) {
-                throw Binary.malformed();
+                throw BinaryInput.malformed();
             }
             return order().between(
                             new Bound(lower, (flags & LOWER_INCLUSIVE) != 0, true),
                             new Bound(upper, (flags & UPPER_INCLUSIVE) != 0, false));
         } catch (BufferUnderflowException e) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
     }
 
@@ -85,12 +87,12 @@ public record RangeCodec(PgType element) implements Codec {
         if (range.isEmpty()) {
             return new byte[] {EMPTY};
         }
-        var bytes = new ByteSink(32);
+        var bytes = new CheckedByteStream(32);
         try (var out = new DataOutputStream(bytes)) {
             out.write(flags(range));
             for (var bound : new Bound[] {range.lower(), range.upper()}) {
                 if (!bound.isInfinite()) {
-                    Binary.write(out, element, bound.value(), Codec::encode);
+                    BinaryInput.write(out, element, bound.value(), Codec::encode);
                 }
             }
         } catch (IOException e) {

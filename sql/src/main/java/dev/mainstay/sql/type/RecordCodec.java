@@ -2,7 +2,7 @@ package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.memory.ByteSink;
+import dev.mainstay.sql.memory.CheckedByteStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,7 +84,7 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
         try {
             return read(ByteBuffer.wrap(binary));
         } catch (BufferUnderflowException e) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
     }
 
@@ -109,10 +109,10 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
                         "binary data has type %d instead of expected %d in record column %d"
                                 .formatted(oid, field.type().oid(), i + 1));
             }
-            values[i] = Binary.value(in, field.type(), field.typmod());
+            values[i] = BinaryInput.value(in, field.type(), field.typmod());
         }
         if (in.hasRemaining()) {
-            throw Binary.malformed();
+            throw BinaryInput.malformed();
         }
         return new PgRecord(type, types(), values);
     }
@@ -129,14 +129,14 @@ public record RecordCodec(int type, List<Field> fields) implements Codec {
 
     private static byte[] bytes(Object value, BiFunction<Codec, Object, byte[]> form) {
         var row = (PgRecord) value;
-        var bytes = new ByteSink(32);
+        var bytes = new CheckedByteStream(32);
         try (var out = new DataOutputStream(bytes)) {
             out.writeInt((int) row.types().stream().filter(type -> !isDropped(type)).count());
             for (int i = 0; i < row.fields().length; i++) {
                 var type = row.types().get(i);
                 if (!isDropped(type)) {
                     out.writeInt(type.oid());
-                    Binary.write(out, type, row.fields()[i], form);
+                    BinaryInput.write(out, type, row.fields()[i], form);
                 }
             }
         } catch (IOException e) {

@@ -79,7 +79,7 @@ final class RecordLiteral {
 
     /// Writes a field so that it is read back.
     static void append(StringBuilder text, String field) {
-        Room.check((long) text.length() + field.length());
+        ValueLimit.check((long) text.length() + field.length());
         if (!needsQuotes(field)) {
             text.append(field);
             return;
@@ -88,7 +88,7 @@ final class RecordLiteral {
         for (int i = 0; i < field.length(); i++) {
             char c = field.charAt(i);
             if (c == '"' || c == '\\') {
-                Room.check(text.length());
+                ValueLimit.check(text.length());
                 text.append(c);
             }
             text.append(c);

@@ -18,7 +18,7 @@ final class SnapshotCodec implements Codec {
     }
 
     private static @Nullable PgSnapshot read(String text) {
-        var parts = Room.split(text, ":");
+        var parts = ValueLimit.split(text, ":");
         if (parts.length != 3) {
             return null;
         }
@@ -28,7 +28,7 @@ final class SnapshotCodec implements Codec {
             return null;
         }
         var running = new CheckedList<Long>();
-        for (var part : parts[2].isEmpty() ? new String[0] : Room.split(parts[2], ",")) {
+        for (var part : parts[2].isEmpty() ? new String[0] : ValueLimit.split(parts[2], ",")) {
             long transaction = number(part);
             long last = running.isEmpty() ? min : running.getLast();
             if (transaction < last || transaction >= max) {
@@ -64,14 +64,14 @@ final class SnapshotCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length < 20) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
         var in = ByteBuffer.wrap(binary);
         int count = in.getInt();
         long min = in.getLong();
         long max = in.getLong();
         if (count < 0 || in.remaining() != count * 8L) {
-            throw Binary.malformed();
+            throw BinaryInput.malformed();
         }
         var running = new CheckedList<Long>();
         while (in.hasRemaining()) {

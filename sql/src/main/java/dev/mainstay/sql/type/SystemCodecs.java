@@ -18,7 +18,7 @@ final class SystemCodecs {
 
         @Override
         public Object decode(byte[] binary, int typmod) {
-            return Binary.fixed(binary, 8).getLong();
+            return BinaryInput.fixed(binary, 8).getLong();
         }
 
         @Override
@@ -129,7 +129,7 @@ final class SystemCodecs {
 
         @Override
         public Object decode(byte[] binary, int typmod) {
-            var in = Binary.fixed(binary, 6);
+            var in = BinaryInput.fixed(binary, 6);
             return (in.getInt() & 0xFFFF_FFFFL) << BLOCK_SHIFT | (in.getShort() & 0xFFFF);
         }
 

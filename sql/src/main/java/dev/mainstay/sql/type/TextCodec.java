@@ -42,7 +42,7 @@ class TextCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        return parse(Binary.text(binary), typmod, Formats.DEFAULT);
+        return parse(BinaryInput.text(binary), typmod, Formats.DEFAULT);
     }
 
     @Override

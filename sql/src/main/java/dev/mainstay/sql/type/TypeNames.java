@@ -35,7 +35,7 @@ public final class TypeNames {
             return format(element) + "[]";
         }
         var name = SQL_NAMES.get(type.oid());
-        return name == null ? Identifiers.quote(type.name()) : name;
+        return name == null ? IdentifierQuoting.quote(type.name()) : name;
     }
 
     /// As `format_type` shows a column's type. Without a length `character` would mean another type

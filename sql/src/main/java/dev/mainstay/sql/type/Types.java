@@ -1,6 +1,8 @@
 package dev.mainstay.sql.type;
 
 import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.kind.TypeCategory;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.seed.Seed;
 import java.util.Collection;
 import java.util.HashMap;
@@ -62,9 +64,9 @@ public final class Types {
                     oid,
                     row.oid("typnamespace"),
                     row.text("typname"),
-                    row.letter("typtype"),
+                    TypeKind.of(row.letter("typtype")),
                     Integer.parseInt(row.text("typlen")),
-                    row.letter("typcategory"),
+                    TypeCategory.of(row.letter("typcategory")),
                     row.isTrue("typispreferred"),
                     row.letter("typdelim"),
                     row.oid("typelem"),

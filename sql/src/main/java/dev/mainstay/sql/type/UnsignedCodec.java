@@ -50,7 +50,7 @@ class UnsignedCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        return Binary.fixed(binary, 4).getInt() & MASK;
+        return BinaryInput.fixed(binary, 4).getInt() & MASK;
     }
 
     @Override

@@ -46,7 +46,7 @@ final class UuidCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        var in = Binary.fixed(binary, 16);
+        var in = BinaryInput.fixed(binary, 16);
         return new UUID(in.getLong(), in.getLong());
     }
 

@@ -20,7 +20,7 @@ final class VectorCodec implements Codec {
     public Object parse(String text, int typmod, Formats formats) {
         var element = Types.get(elementOid);
         var trimmed = Ascii.trim(text);
-        var parts = trimmed.isEmpty() ? new String[0] : Room.split(trimmed, "[ \t-\r]+");
+        var parts = trimmed.isEmpty() ? new String[0] : ValueLimit.split(trimmed, "[ \t-\r]+");
         @Nullable Object[] elements = new @Nullable Object[parts.length];
         for (int i = 0; i < parts.length; i++) {
             elements[i] = element.codec().parse(parts[i], -1, formats);

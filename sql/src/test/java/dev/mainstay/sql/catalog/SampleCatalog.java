@@ -5,6 +5,12 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.catalog.Relation.Foreign;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
@@ -32,12 +38,12 @@ public final class SampleCatalog {
     public static final int POSINT = 20007;
 
     /// The search path is `pg_catalog, public`.
-    public static final Snapshot VIEW = with();
+    public static final CatalogSnapshot VIEW = with();
 
     private SampleCatalog() {}
 
     /// The sample with more in it.
-    public static Snapshot with(CatalogObject... more) {
+    public static CatalogSnapshot with(CatalogObject... more) {
         var all = new ArrayList<CatalogObject>();
         all.add(mood());
         all.add(posint());
@@ -58,7 +64,7 @@ public final class SampleCatalog {
                                 "SELECT o.id, c.name, o.total FROM (public.orders o JOIN"
                                         + " public.customer c ON ((c.id = o.customer_id)))"));
         all.addAll(List.of(more));
-        return Snapshot.of(all, 1);
+        return CatalogSnapshot.of(all, 1);
     }
 
     private static UserType mood() {
@@ -71,7 +77,7 @@ public final class SampleCatalog {
                 MOOD,
                 2200,
                 "mood",
-                'e',
+                TypeKind.ENUM,
                 10,
                 MOOD_ARRAY,
                 labels,
@@ -91,7 +97,7 @@ public final class SampleCatalog {
                 POSINT,
                 2200,
                 "posint",
-                'd',
+                TypeKind.DOMAIN,
                 10,
                 20008,
                 List.of(),
@@ -165,7 +171,7 @@ public final class SampleCatalog {
                             typmod,
                             notNull,
                             text,
-                            (char) 0,
+                            IdentityKind.NONE,
                             false,
                             false,
                             null,
@@ -176,15 +182,15 @@ public final class SampleCatalog {
         }
 
         public Table primaryKey(String... keys) {
-            return key('p', name + "_pkey", keys);
+            return key(ConstraintKind.PRIMARY_KEY, name + "_pkey", keys);
         }
 
         public Table unique(String... keys) {
-            return key('u', name + "_" + String.join("_", keys) + "_key", keys);
+            return key(ConstraintKind.UNIQUE, name + "_" + String.join("_", keys) + "_key", keys);
         }
 
-        private Table key(char kind, String constraint, String... keys) {
-            add(constraint, true, kind == 'p', null, keys);
+        private Table key(ConstraintKind kind, String constraint, String... keys) {
+            add(constraint, true, kind == ConstraintKind.PRIMARY_KEY, null, keys);
             var numbers = indexes.getLast().parts().stream().map(Part::column).toList();
             return constrain(constraint, kind, numbers, indexes.getLast().oid(), null, null);
         }
@@ -195,14 +201,27 @@ public final class SampleCatalog {
         }
 
         public Table check(String constraint, String expression) {
-            return constrain(constraint, 'c', List.of(), 0, expression, null);
+            return constrain(constraint, ConstraintKind.CHECK, List.of(), 0, expression, null);
         }
 
         /// @param index the referenced table's
         public Table foreignKey(String column, int table, int referenced, int index) {
-            var foreign = new Foreign(table, List.of(referenced), 'a', 'a', 's', List.of());
+            var foreign =
+                    new Foreign(
+                            table,
+                            List.of(referenced),
+                            ForeignKeyAction.NO_ACTION,
+                            ForeignKeyAction.NO_ACTION,
+                            ForeignKeyMatch.SIMPLE,
+                            List.of());
             var constraint = name + "_" + column + "_fkey";
-            return constrain(constraint, 'f', List.of(number(column)), index, null, foreign);
+            return constrain(
+                    constraint,
+                    ConstraintKind.FOREIGN_KEY,
+                    List.of(number(column)),
+                    index,
+                    null,
+                    foreign);
         }
 
         private Table add(
@@ -228,7 +247,7 @@ public final class SampleCatalog {
 
         private Table constrain(
                 String constraint,
-                char kind,
+                ConstraintKind kind,
                 List<Integer> numbers,
                 int index,
                 @Nullable String expression,
@@ -259,14 +278,14 @@ public final class SampleCatalog {
         }
 
         public Relation build() {
-            return relation('r', null);
+            return relation(RelationKind.TABLE, null);
         }
 
         public Relation view(String definition) {
-            return relation('v', definition);
+            return relation(RelationKind.VIEW, definition);
         }
 
-        private Relation relation(char kind, @Nullable String definition) {
+        private Relation relation(RelationKind kind, @Nullable String definition) {
             return new Relation(
                     oid,
                     2200,

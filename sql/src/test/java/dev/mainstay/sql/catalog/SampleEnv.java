@@ -1,13 +1,11 @@
 package dev.mainstay.sql.catalog;
 
-import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.SessionlessEnv;
 import dev.mainstay.sql.type.Formats;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A session over one catalog, without settings; its services are given.
-public record SampleEnv(CatalogView catalog, Map<Class<?>, Object> services) implements Env {
+/// A session over one catalog, without settings.
+public record SampleEnv(CatalogView catalog) implements SessionlessEnv {
 
     @Override
     public Formats formats() {
@@ -35,15 +33,6 @@ public record SampleEnv(CatalogView catalog, Map<Class<?>, Object> services) imp
     @Override
     public String set(String name, @Nullable String value, boolean isLocal) {
         return String.valueOf(value);
-    }
-
-    @Override
-    public <T> T service(Class<T> type) {
-        var service = services.get(type);
-        if (service == null) {
-            throw SqlException.unsupported(type.getSimpleName());
-        }
-        return type.cast(service);
     }
 
     @Override

@@ -26,7 +26,7 @@ class SessionCatalogTest {
             return begun;
         }
 
-        Snapshot statement() {
+        CatalogSnapshot statement() {
             transaction.beginStatement(true);
             return catalog.snapshot(transaction);
         }

@@ -3,6 +3,11 @@ package dev.mainstay.sql.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.kind.ParallelSafety;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.txn.Feature;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,19 +26,19 @@ class StoredFormTest {
                     16386,
                     2200,
                     "add",
-                    'f',
+                    RoutineKind.FUNCTION,
                     10,
                     "plpgsql",
                     List.of(
-                            new Routine.Parameter("a", 'i', 23, null),
-                            new Routine.Parameter("b", 'b', 23, "1")),
+                            new Routine.Parameter("a", ParameterMode.IN, 23, null),
+                            new Routine.Parameter("b", ParameterMode.INOUT, 23, "1")),
                     23,
                     false,
-                    's',
+                    Volatility.STABLE,
                     true,
                     false,
                     false,
-                    'u',
+                    ParallelSafety.UNSAFE,
                     "5",
                     "",
                     Map.of("work_mem", "1MB"),
@@ -50,7 +55,10 @@ class StoredFormTest {
                                 ROUTINE,
                                 new RoleSettings(5, 10, Map.of("work_mem", "1MB")),
                                 new DefaultGrants(
-                                        10, 0, 'r', List.of(new Grants.Grant(0, 10, "r", ""))),
+                                        10,
+                                        0,
+                                        AclKind.RELATION,
+                                        List.of(new Grants.Grant(0, 10, "r", ""))),
                                 new CatalogView.Role(
                                         77, "u", false, true, true, false, false, false, false, 3,
                                         "md5x", -5L)));
@@ -71,7 +79,7 @@ class StoredFormTest {
                 List.of(
                         new CatalogView.Namespace(16384, "app", 10),
                         new Comment(1259, 16384, 2, "é"),
-                        new Membership(16384, 16385, 10, true),
+                        new RoleMembership(16384, 16385, 10, true),
                         new Extension(Extension.FIRST_OID, "uuid-ossp", 2200, 10, "1.1"),
                         new RoleSettings(5, 10, Map.of("b", "2", "a", "1")),
                         ROUTINE,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
-import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SampleCatalog;
@@ -48,7 +48,7 @@ class DeparserTest {
         return new Analyzer(new AnalyzerContext(CATALOG, Formats.DEFAULT)).analyze(statement);
     }
 
-    private static String show(Query query, Layout layout) {
+    private static String show(Query query, DeparseStyle layout) {
         return Deparser.forUsers(CATALOG, Formats.DEFAULT, layout).query(query, List.of());
     }
 
@@ -56,8 +56,8 @@ class DeparserTest {
     void views_areShown_asPostgresShowsThem() {
         for (var sample : samples("views.txt")) {
             var query = analyze(sample.sql);
-            assertThat(show(query, Layout.PLAIN)).as(sample.sql).isEqualTo(sample.plain);
-            assertThat(show(query, Layout.PRETTY)).as(sample.sql).isEqualTo(sample.pretty);
+            assertThat(show(query, DeparseStyle.PLAIN)).as(sample.sql).isEqualTo(sample.plain);
+            assertThat(show(query, DeparseStyle.PRETTY)).as(sample.sql).isEqualTo(sample.pretty);
         }
     }
 
@@ -67,7 +67,7 @@ class DeparserTest {
             var stored = Deparser.forStorage(CATALOG).query(analyze(sample.sql), List.of());
             var again = analyze(stored);
             assertThat(Deparser.forStorage(CATALOG).query(again, List.of())).isEqualTo(stored);
-            assertThat(show(again, Layout.PLAIN)).as(stored).isEqualTo(sample.plain);
+            assertThat(show(again, DeparseStyle.PLAIN)).as(stored).isEqualTo(sample.plain);
         }
     }
 
@@ -80,7 +80,7 @@ class DeparserTest {
                             .analyzeExpression(
                                     Parser.parseExpression(sample.sql),
                                     orders,
-                                    ExpressionPlace.CHECK,
+                                    DdlExpressionKind.CHECK,
                                     0,
                                     -1);
             var plain = Deparser.forUsers(CATALOG, false);

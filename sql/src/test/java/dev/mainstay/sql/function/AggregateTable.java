@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgArray;
@@ -48,7 +49,7 @@ final class AggregateTable {
             return "missing";
         }
         var result = fields[2].isEmpty() ? types.getFirst() : FunctionTable.type(fields[2]);
-        var state = aggregate.begin(new Call(env, types, result));
+        var state = aggregate.begin(new CallSite(env, types, result));
         var rows = rows(types, fields);
         boolean isOrdered = fields.length > 4 + types.size();
         if (isOrdered) {
@@ -69,10 +70,10 @@ final class AggregateTable {
     }
 
     private static Procedure procedure(String name, List<PgType> types) {
-        for (var procedure : Procedures.named(name)) {
+        for (var procedure : BuiltInProcedures.named(name)) {
             var wanted = procedure.argumentTypes();
             int offset = wanted.size() - types.size();
-            boolean isFit = offset >= 0 && procedure.kind() == 'a';
+            boolean isFit = offset >= 0 && procedure.kind() == RoutineKind.AGGREGATE;
             for (int i = 0; isFit && i < types.size(); i++) {
                 isFit = FunctionTable.isFit(wanted.get(i + offset), types.get(i));
             }

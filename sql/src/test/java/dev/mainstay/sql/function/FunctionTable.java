@@ -1,6 +1,7 @@
 package dev.mainstay.sql.function;
 
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Bytes;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
@@ -73,7 +74,7 @@ final class FunctionTable {
             if (result == null) {
                 result = Types.get(procedure.returnType());
             }
-            return call(procedure, new Call(env, types, result), arguments);
+            return call(procedure, new CallSite(env, types, result), arguments);
         } catch (SqlException e) {
             var detail = e.fields().detail();
             var hint = e.fields().hint();
@@ -115,7 +116,7 @@ final class FunctionTable {
     }
 
     private static Procedure procedure(String name, List<PgType> types) {
-        for (var procedure : Procedures.named(name)) {
+        for (var procedure : BuiltInProcedures.named(name)) {
             var wanted = procedure.argumentTypes();
             boolean isFit = wanted.size() == types.size() || procedure.variadic() == Oids.ANY;
             for (int i = 0; isFit && i < Math.min(wanted.size(), types.size()); i++) {
@@ -136,14 +137,15 @@ final class FunctionTable {
         return switch (wanted) {
             case Oids.ANYARRAY, Oids.ANYCOMPATIBLEARRAY -> type.isArray();
             case Oids.ANYNONARRAY -> !type.isArray();
-            case Oids.ANYRANGE, Oids.ANYCOMPATIBLERANGE -> type.kind() == 'r';
-            case Oids.ANYMULTIRANGE, Oids.ANYCOMPATIBLEMULTIRANGE -> type.kind() == 'm';
+            case Oids.ANYRANGE, Oids.ANYCOMPATIBLERANGE -> type.kind() == TypeKind.RANGE;
+            case Oids.ANYMULTIRANGE, Oids.ANYCOMPATIBLEMULTIRANGE ->
+                    type.kind() == TypeKind.MULTIRANGE;
             case Oids.ANYELEMENT, Oids.ANYCOMPATIBLE, Oids.ANY -> true;
             default -> wanted == type.oid();
         };
     }
 
-    private static String call(Procedure procedure, Call call, @Nullable Object[] arguments) {
+    private static String call(Procedure procedure, CallSite call, @Nullable Object[] arguments) {
         var function = procedure.implementation();
         if (function == null) {
             return "missing";
@@ -162,7 +164,8 @@ final class FunctionTable {
         return text(procedure.returnsSet() ? Types.get(Oids.TEXT_ARRAY) : call.resultType(), value);
     }
 
-    private static @Nullable Object rows(Fn.Rows rows, Call call, @Nullable Object[] arguments) {
+    private static @Nullable Object rows(
+            Fn.Rows rows, CallSite call, @Nullable Object[] arguments) {
         var texts = new ArrayList<@Nullable Object>();
         rows.call(call, arguments)
                 .forEachRemaining(row ->

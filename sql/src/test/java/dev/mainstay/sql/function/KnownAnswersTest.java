@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.seed.Seed;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Formats.DateOrder;
@@ -140,7 +141,7 @@ class KnownAnswersTest {
         if (POLYMORPHIC.contains(result.oid())) {
             result = resolve(result.oid(), types.getFirst());
         }
-        return call(procedure, new Call(new Session(formats), types, result), arguments);
+        return call(procedure, new CallSite(new Session(formats), types, result), arguments);
     }
 
     /// What a polymorphic result is: the argument's type, or one that belongs to the same range.
@@ -163,8 +164,8 @@ class KnownAnswersTest {
     private static boolean fits(int wanted, PgType type) {
         return wanted == type.oid()
                 || (POLYMORPHIC.contains(wanted)
-                        && (wanted != Oids.ANYRANGE || type.kind() == 'r')
-                        && (wanted != Oids.ANYMULTIRANGE || type.kind() == 'm'));
+                        && (wanted != Oids.ANYRANGE || type.kind() == TypeKind.RANGE)
+                        && (wanted != Oids.ANYMULTIRANGE || type.kind() == TypeKind.MULTIRANGE));
     }
 
     private static PgType type(String name) {
@@ -186,10 +187,10 @@ class KnownAnswersTest {
     private static Procedure procedure(char kind, String name, List<PgType> types) {
         if (kind == 'o') {
             int left = types.size() == 1 ? 0 : types.getFirst().oid();
-            var operator = Operators.exact(name, left, types.getLast().oid());
-            return Procedures.get(Objects.requireNonNull(operator, name).function());
+            var operator = BuiltInOperators.exact(name, left, types.getLast().oid());
+            return BuiltInProcedures.get(Objects.requireNonNull(operator, name).function());
         }
-        for (var procedure : Procedures.named(name)) {
+        for (var procedure : BuiltInProcedures.named(name)) {
             var wanted = procedure.argumentTypes();
             boolean fits = wanted.size() == types.size();
             for (int i = 0; fits && i < types.size(); i++) {
@@ -199,13 +200,13 @@ class KnownAnswersTest {
                 return procedure;
             }
         }
-        return Procedures.named(name).stream()
+        return BuiltInProcedures.named(name).stream()
                 .filter(procedure -> procedure.variadic() == Oids.ANY)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no function " + name + types));
     }
 
-    private String call(Procedure procedure, Call call, @Nullable Object[] arguments) {
+    private String call(Procedure procedure, CallSite call, @Nullable Object[] arguments) {
         var function = Objects.requireNonNull(procedure.implementation(), procedure.source());
         var result =
                 switch (function) {
@@ -233,7 +234,7 @@ class KnownAnswersTest {
         return shown.codec().format(value, formats);
     }
 
-    private record Session(Formats formats) implements Env {
+    private record Session(Formats formats) implements SessionlessEnv {
 
         private static final Map<String, String> SETTINGS = Map.of();
 
@@ -263,11 +264,6 @@ class KnownAnswersTest {
         @Override
         public String set(String name, @Nullable String value, boolean isLocal) {
             return String.valueOf(value);
-        }
-
-        @Override
-        public <T> T service(Class<T> type) {
-            throw SqlException.unsupported(type.getSimpleName());
         }
 
         @Override

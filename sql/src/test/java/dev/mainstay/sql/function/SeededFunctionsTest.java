@@ -9,18 +9,18 @@ class SeededFunctionsTest {
 
     @Test
     void procedures_areThoseOfPostgres() {
-        var concat = Procedures.named("make_interval").getFirst();
+        var concat = BuiltInProcedures.named("make_interval").getFirst();
 
-        assertThat(Procedures.all()).hasSizeGreaterThanOrEqualTo(3_244);
+        assertThat(BuiltInProcedures.all()).hasSizeGreaterThanOrEqualTo(3_244);
         assertThat(concat.names()).startsWith("years", "months");
         assertThat(concat.defaults()).hasSize(7).startsWith("0");
     }
 
     @Test
     void operators_nameFunctionsThatExist() {
-        var plus = Objects.requireNonNull(Operators.exact("+", 23, 23));
+        var plus = Objects.requireNonNull(BuiltInOperators.exact("+", 23, 23));
 
-        assertThat(Procedures.get(plus.function()).name()).isEqualTo("int4pl");
-        assertThat(Casts.of(23, 20)).isNotNull();
+        assertThat(BuiltInProcedures.get(plus.function()).name()).isEqualTo("int4pl");
+        assertThat(BuiltInCasts.of(23, 20)).isNotNull();
     }
 }

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// A session with PostgreSQL's defaults and no catalog.
-final class TestEnv implements Env {
+final class TestEnv implements SessionlessEnv {
 
     private SplittableRandom random = new SplittableRandom(1);
 
@@ -44,11 +44,6 @@ final class TestEnv implements Env {
     @Override
     public String set(String name, @Nullable String value, boolean isLocal) {
         return String.valueOf(value);
-    }
-
-    @Override
-    public <T> T service(Class<T> type) {
-        throw SqlException.unsupported(type.getSimpleName());
     }
 
     @Override

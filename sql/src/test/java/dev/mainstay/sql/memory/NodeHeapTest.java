@@ -56,7 +56,7 @@ class NodeHeapTest {
 
     @Test
     void whatWasRefused_isNotCounted_andTheRestIsGivenBackWithoutAsking() {
-        var growth = new Growth(heap);
+        var growth = new GrowthCheck(heap);
         growth.add(10 * MB);
         live = 900 * MB;
 

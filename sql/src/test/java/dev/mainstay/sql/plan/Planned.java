@@ -2,7 +2,7 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.analyze.Analyzer;
 import dev.mainstay.sql.analyze.AnalyzerContext;
-import dev.mainstay.sql.analyze.ExpressionPlace;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
 import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
@@ -10,6 +10,7 @@ import dev.mainstay.sql.catalog.SampleCatalog;
 import dev.mainstay.sql.parse.Parser;
 import dev.mainstay.sql.plan.explain.Explain;
 import dev.mainstay.sql.plan.explain.ExplainOptions;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
@@ -35,6 +36,6 @@ record Planned(CatalogView catalog, Statistics statistics) implements PlanContex
     @Override
     public Expr read(Relation table, String sql, int type, int typmod) {
         return new Analyzer(new AnalyzerContext(catalog, Formats.DEFAULT))
-                .readExpression(sql, table, ExpressionPlace.CHECK, type, typmod);
+                .readExpression(sql, table, DdlExpressionKind.CHECK, type, typmod);
     }
 }

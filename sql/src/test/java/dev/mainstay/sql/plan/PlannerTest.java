@@ -2,6 +2,7 @@ package dev.mainstay.sql.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.sql.plan.tree.Plan;
 import org.junit.jupiter.api.Test;
 
 /// Statements and their plans, as EXPLAIN (COSTS OFF) shows them.

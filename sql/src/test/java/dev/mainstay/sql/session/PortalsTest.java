@@ -18,12 +18,14 @@ class PortalsTest {
         var portal =
                 new Portal(
                         name,
-                        Compiled.EMPTY,
+                        CompiledStatement.EMPTY,
                         Session.NO_ARGUMENTS,
-                        Running.TEXT,
+                        RunningStatement.TEXT,
                         Portal.Options.NONE,
                         portals.newNumber());
-        portal.start(new Running(List.of(), new Closing(name, fails), "", false, Running.TEXT));
+        portal.start(
+                new RunningStatement(
+                        List.of(), new Closing(name, fails), "", false, RunningStatement.TEXT));
         portals.add(portal);
     }
 

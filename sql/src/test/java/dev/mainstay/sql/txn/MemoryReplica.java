@@ -2,6 +2,7 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.MvccStore;
 import dev.mainstay.statemachine.Store;
 import dev.mainstay.statemachine.StoreSettings;
@@ -28,7 +29,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// One node without a log: the real store in memory, to which each commit is applied at once.
-public final class MemoryReplica implements Replica {
+public final class MemoryReplica implements ReplicatedStore {
 
     private final ChangeFeed feed;
     private final Store store;
@@ -62,8 +63,8 @@ public final class MemoryReplica implements Replica {
     private volatile boolean isDeposed;
 
     private @Nullable StoreDatabase database;
-    private @Nullable IntFunction<Holder> way;
-    private final Replay replay = new Replay(this::open, () -> term() != 0);
+    private @Nullable IntFunction<LockOwner> way;
+    private final ReplayControl replay = new ReplayControl(this::open, () -> term() != 0);
     private UnaryOperator<byte[]> counting = question -> question;
 
     public MemoryReplica() {
@@ -107,13 +108,13 @@ public final class MemoryReplica implements Replica {
     }
 
     /// By which way places in the locks of the leader are had, if not directly.
-    public void setWay(IntFunction<Holder> way) {
+    public void setWay(IntFunction<LockOwner> way) {
         this.way = way;
     }
 
     /// Without any node that leads its own will do.
     @Override
-    public Holder placeElsewhere(int session) {
+    public LockOwner placeElsewhere(int session) {
         if (way != null) {
             return way.apply(session);
         }
@@ -155,7 +156,7 @@ public final class MemoryReplica implements Replica {
         return revision >= 0;
     }
 
-    private NodeLocks locks() {
+    private LeaderLocks locks() {
         return Objects.requireNonNull(database).locks();
     }
 
@@ -176,7 +177,7 @@ public final class MemoryReplica implements Replica {
 
     /// One node is never enough.
     @Override
-    public boolean awaitCopies(Copies copies, BooleanSupplier goesOn) {
+    public boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn) {
         while (copies.count() > 0) {
             if (!goesOn.getAsBoolean()) {
                 return false;
@@ -201,7 +202,7 @@ public final class MemoryReplica implements Replica {
     }
 
     @Override
-    public Replay replay() {
+    public ReplayControl replay() {
         return replay;
     }
 
@@ -324,7 +325,7 @@ public final class MemoryReplica implements Replica {
 
     @Override
     public @Nullable Answer commitEarly(
-            Effects effects, EarlyCommits.Author author, Consumer<TransactionStatus> over) {
+            Effects effects, SessionAsyncCommits.Author author, Consumer<TransactionStatus> over) {
         synchronized (held) {
             if (majority.getCount() > 0) {
                 held.add(new Held(effects, over));
@@ -378,7 +379,7 @@ public final class MemoryReplica implements Replica {
     private Answer commitNow(Effects effects) {
         learn();
         var verdict = (Verdict) new Verdict.Done(1, true);
-        for (var command : Proposals.of(effects, store.position().revision(), this::newId)) {
+        for (var command : CommitCommands.of(effects, store.position().revision(), this::newId)) {
             verdict = apply(command);
         }
         return switch (verdict) {

@@ -1,8 +1,8 @@
 package dev.mainstay.statemachine.apply;
 
 import dev.mainstay.statemachine.command.Result;
-import dev.mainstay.statemachine.feed.Revised;
-import dev.mainstay.statemachine.mvcc.Marks;
+import dev.mainstay.statemachine.feed.RevisionChanges;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -14,8 +14,8 @@ import java.util.SortedMap;
 /// @param leases seconds to live by lease, or [#ENDED]
 public record Applied(
         List<Result> results,
-        List<Revised> revised,
-        Marks marks,
+        List<RevisionChanges> revised,
+        StateMetadata marks,
         boolean changesSettings,
         boolean changesDefinitions,
         SortedMap<Long, Long> leases) {

@@ -4,22 +4,22 @@ import dev.mainstay.statemachine.command.Command.Stage;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 import dev.mainstay.statemachine.feed.Change;
-import dev.mainstay.statemachine.feed.Revised;
+import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.ChangeRows;
 import dev.mainstay.statemachine.mvcc.ChangeRows.Touched;
 import dev.mainstay.statemachine.mvcc.Hash64;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
-import dev.mainstay.statemachine.mvcc.Marks;
 import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView.Visitor;
-import dev.mainstay.statemachine.mvcc.Records;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,15 +40,15 @@ final class Draft implements KvSpace {
 
     private final StateReader stored;
     private final ByteBatch batch;
-    private final Marks before;
+    private final StateMetadata before;
     private final KeyDrafts keys;
     private final LeaseDrafts leases;
     private final TreeMap<String, byte[]> settings = new TreeMap<>();
     private final TreeMap<Long, Long> megabytes = new TreeMap<>();
     private final ChangeRows.Writer rows;
-    private final List<Revised> revised = new ArrayList<>();
+    private final List<RevisionChanges> revised = new ArrayList<>();
     private List<Change> changes = new ArrayList<>();
-    private final EntryRoom room = new EntryRoom();
+    private final EntryBudget room = new EntryBudget();
     private final long micros;
 
     private boolean changesDefinitions;
@@ -69,7 +69,7 @@ final class Draft implements KvSpace {
     Draft(
             StateReader stored,
             NewestVersions versions,
-            Marks before,
+            StateMetadata before,
             long leaderMicros,
             ByteBatch batch) {
         this.stored = stored;
@@ -109,7 +109,7 @@ final class Draft implements KvSpace {
         return recentBound;
     }
 
-    List<Revised> revised() {
+    List<RevisionChanges> revised() {
         return revised;
     }
 
@@ -201,13 +201,13 @@ final class Draft implements KvSpace {
     void purge(KeyRange range) {
         var from = range.from().bytes();
         var to = Objects.requireNonNull(range.to(), "SQL's rows end before the last key").bytes();
-        try (var rows = stored.rows().scanOnce(Family.CURRENT, from, to)) {
+        try (var rows = stored.rows().scanOnce(ColumnFamily.CURRENT, from, to)) {
             while (rows.next()) {
                 var key = rows.key();
-                othersSum -= Hash64.of(Key.wrap(key), Records.version(key, rows.value()));
+                othersSum -= Hash64.of(Key.wrap(key), VersionRecords.version(key, rows.value()));
             }
         }
-        batch.deleteRange(Family.CURRENT, from, to);
+        batch.deleteRange(ColumnFamily.CURRENT, from, to);
         keys.purge(range);
         changesDefinitions |= range.overlaps(Keyspace.ALL_CATALOG);
     }
@@ -230,7 +230,7 @@ final class Draft implements KvSpace {
     boolean endLease(long id) {
         var hanging = leases.keys(id);
         for (var key : hanging.keys()) {
-            if (!room.has(EntryRoom.bytes(key, keys.get(key)))) {
+            if (!room.has(EntryBudget.bytes(key, keys.get(key)))) {
                 leases.leaveNoTime(id);
                 return false;
             }
@@ -303,7 +303,7 @@ final class Draft implements KvSpace {
             }
         }
         rows.add(revision, lsn, new ChangeRows.Id(id.high(), id.low()), touched);
-        revised.add(new Revised(revision, changes));
+        revised.add(new RevisionChanges(revision, changes));
         changes = new ArrayList<>();
         return new Verdict.Committed(revision, branch);
     }
@@ -311,9 +311,12 @@ final class Draft implements KvSpace {
     /// In the order of revisions: RocksDB does not search for the place of a row that follows the
     /// last.
     private void end(Key key, Version old, boolean isDeletion) {
-        batch.put(Family.ENDED, Records.ended(revision, key), Records.record(key, old));
-        if (Records.isNoted(revision, isDeletion)) {
-            batch.put(Family.ENDED_KEY, Records.endedKey(key, revision), NOTHING);
+        batch.put(
+                ColumnFamily.ENDED,
+                VersionRecords.ended(revision, key),
+                VersionRecords.record(key, old));
+        if (VersionRecords.isNoted(revision, isDeletion)) {
+            batch.put(ColumnFamily.ENDED_KEY, VersionRecords.endedKey(key, revision), NOTHING);
         }
     }
 
@@ -338,11 +341,11 @@ final class Draft implements KvSpace {
         long reached = lsn >> 20;
         for (long ended = (begunAt >> 20) + 1; ended <= reached; ended++) {
             megabytes.put(ended, revision);
-            batch.put(Family.META, MetaRows.megabyte(ended), MetaRows.number(revision));
+            batch.put(ColumnFamily.META, MetaRows.megabyte(ended), MetaRows.number(revision));
             long left = ended - RECENT_MEGABYTES;
             if (left > 0) {
                 recentBound = megabyte(left);
-                batch.delete(Family.META, MetaRows.megabyte(left));
+                batch.delete(ColumnFamily.META, MetaRows.megabyte(left));
             }
         }
     }
@@ -352,7 +355,7 @@ final class Draft implements KvSpace {
         if (drafted != null) {
             return drafted;
         }
-        var row = stored.rows().get(Family.META, MetaRows.megabyte(number));
+        var row = stored.rows().get(ColumnFamily.META, MetaRows.megabyte(number));
         if (row == null) {
             throw new AssertionError("nothing known of megabyte " + number);
         }
@@ -360,30 +363,30 @@ final class Draft implements KvSpace {
     }
 
     /// Puts everything into the batch.
-    Marks finish(long index, long term) {
+    StateMetadata finish(long index, long term) {
         keys.finish(batch);
         leases.finish(batch);
         rows.finish();
         settings.forEach((name, value) -> {
             if (value.length == 0) {
-                batch.delete(Family.META, MetaRows.setting(name));
+                batch.delete(ColumnFamily.META, MetaRows.setting(name));
             } else {
                 var stripped = Arrays.copyOf(value, value.length - 1);
-                batch.put(Family.META, MetaRows.setting(name), stripped);
+                batch.put(ColumnFamily.META, MetaRows.setting(name), stripped);
             }
         });
         var marks =
-                new Marks(
+                new StateMetadata(
                         new Position(index, term, revision, lsn, micros),
-                        new Marks.Floors(historyFloor, kvFloor, outcomeFloor),
-                        new Marks.Sums(
+                        new StateMetadata.Floors(historyFloor, kvFloor, outcomeFloor),
+                        new StateMetadata.Sums(
                                 before.sums().kv() + keys.kvSum(),
                                 othersSum + keys.othersSum() + leases.sum(),
                                 verdictSum),
                         before.cursors(),
                         incarnation,
                         recentBound);
-        batch.put(Family.META, MetaRows.marks(), marks.encode());
+        batch.put(ColumnFamily.META, MetaRows.marks(), marks.encode());
         return marks;
     }
 }

@@ -5,11 +5,11 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.ReadView.Visitor;
-import dev.mainstay.statemachine.mvcc.Records;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
 import dev.mainstay.statemachine.storage.ByteBatch;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,7 +79,7 @@ final class KeyDrafts {
     void write(Key key, long revision, @Nullable Version version) {
         var draft = draft(key);
         if (draft.newest == null) {
-            lookedAtBytes -= EntryRoom.bytes(key, draft.stored);
+            lookedAtBytes -= EntryBudget.bytes(key, draft.stored);
         }
         assert draft.newest == null || draft.newest.revision < revision
                 : key + " twice at revision " + revision;
@@ -139,9 +139,9 @@ final class KeyDrafts {
         var version = newest.version;
         versions.write(key, version);
         if (version != null) {
-            batch.put(Family.CURRENT, key.bytes(), Records.record(key, version));
+            batch.put(ColumnFamily.CURRENT, key.bytes(), VersionRecords.record(key, version));
         } else if (draft.stored != null) {
-            batch.delete(Family.CURRENT, key.bytes());
+            batch.delete(ColumnFamily.CURRENT, key.bytes());
         }
         long sum =
                 (version == null ? 0 : Hash64.of(key, version))
@@ -157,11 +157,11 @@ final class KeyDrafts {
         var draft = drafts.get(key);
         if (draft == null) {
             draft = new Draft(isPurged(key) ? null : versions.get(key));
-            lookedAtBytes += EntryRoom.bytes(key, draft.stored);
+            lookedAtBytes += EntryBudget.bytes(key, draft.stored);
             if (lookedAtBytes > LOOKED_AT_BYTES_MAX) {
                 drafts.values().removeIf(other -> other.newest == null);
                 sorted = null;
-                lookedAtBytes = EntryRoom.bytes(key, draft.stored);
+                lookedAtBytes = EntryBudget.bytes(key, draft.stored);
             }
             drafts.put(key, draft);
             if (sorted != null) {

@@ -91,7 +91,7 @@ final class KvProgram {
         }
         displacedBytes =
                 isOneStep ? displacedBytes(path.ops.getFirst(), true) : displacedBytes(path);
-        return displacedBytes > EntryRoom.BYTES_MAX ? Failure.REQUEST_TOO_LARGE : null;
+        return displacedBytes > EntryBudget.BYTES_MAX ? Failure.REQUEST_TOO_LARGE : null;
     }
 
     /// Old versions that the path which was checked last replaces or deletes. It is 0 for a single
@@ -103,10 +103,10 @@ final class KvProgram {
     /// Stops at the limit, since each step may walk over many keys.
     private long displacedBytes(Path path) {
         long bytes = 0;
-        for (int i = 0; i < path.inner.size() && bytes <= EntryRoom.BYTES_MAX; i++) {
+        for (int i = 0; i < path.inner.size() && bytes <= EntryBudget.BYTES_MAX; i++) {
             bytes += displacedBytes(path.inner.get(i));
         }
-        for (int i = 0; i < path.ops.size() && bytes <= EntryRoom.BYTES_MAX; i++) {
+        for (int i = 0; i < path.ops.size() && bytes <= EntryBudget.BYTES_MAX; i++) {
             bytes += displacedBytes(path.ops.get(i), false);
         }
         return bytes;
@@ -122,7 +122,7 @@ final class KvProgram {
     }
 
     private long bytes(Key key) {
-        return EntryRoom.bytes(key, space.get(key));
+        return EntryBudget.bytes(key, space.get(key));
     }
 
     /// Those beyond the limit are not looked at.
@@ -131,8 +131,8 @@ final class KvProgram {
         space.scan(
                 range,
                 (key, version) -> {
-                    sum[0] += EntryRoom.bytes(key, version);
-                    return sum[0] <= EntryRoom.BYTES_MAX;
+                    sum[0] += EntryBudget.bytes(key, version);
+                    return sum[0] <= EntryBudget.BYTES_MAX;
                 });
         return sum[0];
     }
@@ -224,7 +224,7 @@ final class KvProgram {
 
     /// One answer per step, or none at all if nobody wants them: then there is no `room`. What
     /// exceeds it is not complete.
-    List<KvAnswer> run(Path path, @Nullable AnswerRoom room) {
+    List<KvAnswer> run(Path path, @Nullable AnswerBudget room) {
         List<KvAnswer> answers =
                 room == null ? List.<KvAnswer>of() : new ArrayList<>(path.ops.size());
         int inner = 0;
@@ -263,7 +263,7 @@ final class KvProgram {
         return answers;
     }
 
-    private static void take(List<Found> shown, AnswerRoom room) {
+    private static void take(List<Found> shown, AnswerBudget room) {
         for (var one : shown) {
             room.take(one);
         }
@@ -297,7 +297,7 @@ final class KvProgram {
         return doomed;
     }
 
-    private KvAnswer.Range range(KvOp.Range op, AnswerRoom room) {
+    private KvAnswer.Range range(KvOp.Range op, AnswerBudget room) {
         return RangeRead.answer(
                 op,
                 room,

@@ -61,7 +61,7 @@ public final class KvReplay implements KvSpace {
             // It passed then: a range of the past has been compacted since.
             throw new CompactedException(view.kvFloor());
         }
-        var room = AnswerRoom.ofCall();
+        var room = AnswerBudget.ofCall();
         var answers = program.run(path, room);
         if (room.isExceeded()) {
             throw new AnswerTooLargeException();

@@ -5,7 +5,7 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.LeaseRows;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.storage.ByteBatch;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -99,18 +99,18 @@ final class LeaseDrafts {
         for (long lease : changed) {
             long ttl = seconds(lease);
             if (ttl == NONE) {
-                batch.delete(Family.LEASE, LeaseRows.lease(lease));
+                batch.delete(ColumnFamily.LEASE, LeaseRows.lease(lease));
             } else {
-                batch.put(Family.LEASE, LeaseRows.lease(lease), LeaseRows.ttl(ttl));
+                batch.put(ColumnFamily.LEASE, LeaseRows.lease(lease), LeaseRows.ttl(ttl));
             }
         }
         keys.forEach((lease, moved) ->
                 moved.forEach((key, hangs) -> {
                     var row = LeaseRows.key(lease, key);
                     if (hangs) {
-                        batch.put(Family.LEASE, row, NOTHING);
+                        batch.put(ColumnFamily.LEASE, row, NOTHING);
                     } else {
-                        batch.delete(Family.LEASE, row);
+                        batch.delete(ColumnFamily.LEASE, row);
                     }
                 }));
     }

@@ -2,10 +2,10 @@ package dev.mainstay.statemachine.apply;
 
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-import dev.mainstay.statemachine.mvcc.Records;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -77,19 +77,19 @@ final class NewestVersions {
         var onDisk = new ArrayList<byte[]>();
         for (var key : named.keys()) {
             if (!newer.containsKey(key) && !older.containsKey(key)) {
-                var row = stored.rows().peek(Family.CURRENT, key.bytes());
+                var row = stored.rows().peek(ColumnFamily.CURRENT, key.bytes());
                 if (row == null) {
                     onDisk.add(key.bytes());
                 } else if (row.value() == null) {
                     absent.add(key);
                 } else {
-                    keep(key, Records.version(key.bytes(), row.value()));
+                    keep(key, VersionRecords.version(key.bytes(), row.value()));
                 }
             }
         }
         if (onDisk.size() + named.ranges().size() > 1) {
             var spans = named.ranges().stream().map(KeyRange::span).toList();
-            stored.rows().readAhead(Family.CURRENT, onDisk, spans);
+            stored.rows().readAhead(ColumnFamily.CURRENT, onDisk, spans);
         }
     }
 

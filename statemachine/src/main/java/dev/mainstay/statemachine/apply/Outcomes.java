@@ -9,7 +9,7 @@ import dev.mainstay.statemachine.mvcc.MetaRows;
 import dev.mainstay.statemachine.mvcc.OutcomeRow;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +72,8 @@ public final class Outcomes {
             }
         }
         run.finish();
-        batch.put(Family.OUTCOME_AGE, MetaRows.outcomeAge(revision, index), age.toByteArray());
+        batch.put(
+                ColumnFamily.OUTCOME_AGE, MetaRows.outcomeAge(revision, index), age.toByteArray());
     }
 
     /// The batch was written.
@@ -109,7 +110,7 @@ public final class Outcomes {
     }
 
     private byte @Nullable [] storedByClient(TxnId id, long floor) {
-        var value = rows.get(Family.OUTCOME, key(id));
+        var value = rows.get(ColumnFamily.OUTCOME, key(id));
         var row = value == null ? null : OutcomeRow.decode(value);
         return row == null || row.revision() < floor ? null : row.verdict(0);
     }
@@ -120,7 +121,7 @@ public final class Outcomes {
     /// The row with the greatest first id up to `id`, within its incarnation.
     private @Nullable Placed lastRow(TxnId id, long floor) {
         var from = firstOfIncarnation(id);
-        try (var last = rows.scan(Family.OUTCOME, key(from), successor(id), true)) {
+        try (var last = rows.scan(ColumnFamily.OUTCOME, key(from), successor(id), true)) {
             while (last.next()) {
                 var row = OutcomeRow.decode(last.value());
                 if (row.revision() >= floor) {
@@ -195,7 +196,7 @@ public final class Outcomes {
         private void finish() {
             if (first != null) {
                 batch.put(
-                        Family.OUTCOME,
+                        ColumnFamily.OUTCOME,
                         key(first),
                         OutcomeRow.encode(revision, count, verdicts.toByteArray()));
             }

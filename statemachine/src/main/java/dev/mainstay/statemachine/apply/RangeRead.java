@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RangeRead implements ReadView.Visitor {
 
     private final KvOp.Range op;
-    private final AnswerRoom room;
+    private final AnswerBudget room;
 
     /// In the order asked for, never more than the limit: there may be millions behind it.
     private final Collection<Found> found;
@@ -35,7 +35,7 @@ public final class RangeRead implements ReadView.Visitor {
     private long passed;
     private long count;
 
-    private RangeRead(KvOp.Range op, AnswerRoom room) {
+    private RangeRead(KvOp.Range op, AnswerBudget room) {
         this.op = op;
         this.room = room;
         boolean isWalkInOrder =
@@ -51,12 +51,13 @@ public final class RangeRead implements ReadView.Visitor {
     /// Answers `op` as of `revision` from a view. The caller has compared `revision` with the
     /// view's KV floor and position. An answer that exceeds `room` is not complete.
     public static KvAnswer.Range answer(
-            KvOp.Range op, ReadView view, long revision, AnswerRoom room) {
+            KvOp.Range op, ReadView view, long revision, AnswerBudget room) {
         return answer(op, room, visitor -> walk(op, view, revision, visitor));
     }
 
     /// `scan` walks over the keys of the range in ascending order.
-    static KvAnswer.Range answer(KvOp.Range op, AnswerRoom room, Consumer<ReadView.Visitor> scan) {
+    static KvAnswer.Range answer(
+            KvOp.Range op, AnswerBudget room, Consumer<ReadView.Visitor> scan) {
         var read = new RangeRead(op, room);
         scan.accept(read);
         return read.finish();

@@ -7,7 +7,7 @@ import dev.mainstay.statemachine.command.CommandCodec;
 import dev.mainstay.statemachine.mvcc.StageRows;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteReader;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,11 +30,11 @@ final class StagedParts {
 
     static void add(Stage stage, ByteBatch batch) {
         var row = StageRows.part(stage.txn(), stage.part());
-        batch.put(Family.STAGE, row, CommandCodec.encode(stage));
+        batch.put(ColumnFamily.STAGE, row, CommandCodec.encode(stage));
     }
 
     static void forget(long txn, ByteBatch batch) {
-        batch.deleteRange(Family.STAGE, StageRows.first(txn), StageRows.end(txn));
+        batch.deleteRange(ColumnFamily.STAGE, StageRows.first(txn), StageRows.end(txn));
     }
 
     /// A commit is as old as its parts, and refused below the floor: then they are of no use. A few
@@ -45,12 +45,12 @@ final class StagedParts {
             return;
         }
         searchedBelow = outcomeFloor;
-        try (var parts = rows.scan(Family.STAGE, StageRows.first(0), null, false)) {
+        try (var parts = rows.scan(ColumnFamily.STAGE, StageRows.first(0), null, false)) {
             for (int count = 0; count < PIECE && parts.next(); count++) {
                 if (CommandCodec.decode(ByteBuffer.wrap(parts.value())).since() >= outcomeFloor) {
                     return;
                 }
-                batch.delete(Family.STAGE, parts.key());
+                batch.delete(ColumnFamily.STAGE, parts.key());
             }
         }
     }
@@ -65,7 +65,7 @@ final class StagedParts {
         var expects = new ArrayList<Expect>();
         long bytes = 0;
         for (int part = 0; part < parts; part++) {
-            var row = rows.get(Family.STAGE, StageRows.part(txn, part));
+            var row = rows.get(ColumnFamily.STAGE, StageRows.part(txn, part));
             if (row == null
                     || !(CommandCodec.decode(ByteBuffer.wrap(row)) instanceof Stage stage)) {
                 return null;

@@ -34,7 +34,7 @@ import dev.mainstay.statemachine.command.Verdict.Voided;
 import dev.mainstay.statemachine.command.VerdictCodec;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-import dev.mainstay.statemachine.mvcc.Marks;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
 import dev.mainstay.statemachine.storage.ByteBatch;
@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// Carries out the commands of one entry after another. Apply thread.
 ///
 /// - A verdict is a function of the stored state and of the entry alone. What is kept in memory
-///   ([Recent], [Outcomes], [NewestVersions]) only spares reads.
+///   ([RecentChanges], [Outcomes], [NewestVersions]) only spares reads.
 /// - A verdict other than Committed leaves keys as they were: whatever can forbid a transaction is
 ///   looked at before its first write.
 /// - Nothing takes effect before [#settle]; after a throw, [#discard] leaves all as it was.
@@ -61,7 +61,7 @@ public final class Transition {
 
     private final StateReader stored;
     private final NewestVersions versions;
-    private final Recent recent;
+    private final RecentChanges recent;
     private final Outcomes outcomes;
     private final StagedParts staged;
 
@@ -69,28 +69,28 @@ public final class Transition {
     public Transition(ByteReader rows) {
         stored = new StateReader(rows);
         versions = new NewestVersions(stored);
-        recent = new Recent(rows, Recent.BYTES_MAX);
+        recent = new RecentChanges(rows, RecentChanges.BYTES_MAX);
         outcomes = new Outcomes(rows);
         staged = new StagedParts(rows);
     }
 
     /// Which transactions have clients that wait on this member, and how large all answers together
     /// may become.
-    private record Listeners(Predicate<TxnId> isAwaited, AnswerRoom room) {}
+    private record Listeners(Predicate<TxnId> isAwaited, AnswerBudget room) {}
 
     /// One entry's place in the log and its leader's clock.
     public record Header(long index, long term, long leaderMicros) {}
 
     /// Puts into `batch` what the entry's commands do to the state that `before` describes.
     public Applied apply(
-            Marks before,
+            StateMetadata before,
             Header header,
             List<ByteBuffer> commands,
             Predicate<TxnId> isAwaited,
             ByteBatch batch) {
         var draft = new Draft(stored, versions, before, header.leaderMicros, batch);
         var results = new ArrayList<Result>(commands.size());
-        var listeners = new Listeners(isAwaited, AnswerRoom.ofEntry());
+        var listeners = new Listeners(isAwaited, AnswerBudget.ofEntry());
         var entry = decode(commands);
         if (versions.isWaitingForDisk()) {
             versions.readAhead(named(entry));
@@ -229,7 +229,7 @@ public final class Transition {
 
     /// Adds to `answers` what fits into `room`: all or nothing.
     private static Verdict run(
-            KvTxn txn, Draft draft, @Nullable AnswerRoom room, List<KvAnswer> answers) {
+            KvTxn txn, Draft draft, @Nullable AnswerBudget room, List<KvAnswer> answers) {
         var program = new KvProgram(draft);
         var path = program.choose(txn);
         var failure = program.check(path);
@@ -311,9 +311,9 @@ public final class Transition {
         }
         long displaced = 0;
         for (var write : commit.writes()) {
-            displaced += EntryRoom.bytes(write.key(), draft.get(write.key()));
+            displaced += EntryBudget.bytes(write.key(), draft.get(write.key()));
         }
-        if (displaced > EntryRoom.BYTES_MAX) {
+        if (displaced > EntryBudget.BYTES_MAX) {
             return failed(Failure.REQUEST_TOO_LARGE, draft);
         }
         if (!draft.hasRoom(displaced)) {

@@ -26,7 +26,7 @@ public final class ChangeFeed implements Feed {
     /// Guards all fields below.
     private final Object lock = new Object();
 
-    private final Ring ring = new Ring();
+    private final RevisionRing ring = new RevisionRing();
     private final List<Cursor> cursors = new ArrayList<>();
     private long newest = 1;
     private long kvFloor;
@@ -51,7 +51,7 @@ public final class ChangeFeed implements Feed {
     }
 
     /// The store has written these revisions, which follow [#newest], and has this KV floor now.
-    public void publish(List<Revised> revised, long newKvFloor) {
+    public void publish(List<RevisionChanges> revised, long newKvFloor) {
         long last;
         synchronized (lock) {
             for (var one : revised) {
@@ -129,7 +129,7 @@ public final class ChangeFeed implements Feed {
         }
     }
 
-    private static int bytes(Revised revised) {
+    private static int bytes(RevisionChanges revised) {
         long bytes = OVERHEAD_BYTES;
         for (var change : revised.changes()) {
             bytes += OVERHEAD_BYTES + change.key().length();
@@ -157,7 +157,7 @@ public final class ChangeFeed implements Feed {
         }
 
         @Override
-        public List<Revised> next(long batchBytesMax) throws CompactedException {
+        public List<RevisionChanges> next(long batchBytesMax) throws CompactedException {
             while (true) {
                 ChangeSource older;
                 long upTo;
@@ -204,7 +204,7 @@ public final class ChangeFeed implements Feed {
             }
         }
 
-        private List<Revised> moved(List<Revised> batch) {
+        private List<RevisionChanges> moved(List<RevisionChanges> batch) {
             if (!batch.isEmpty()) {
                 at = batch.getLast().revision() + 1;
             }

@@ -9,5 +9,5 @@ public interface ChangeSource {
     /// least, and never a part of one.
     ///
     /// @throws CompactedException `from` lies below the KV floor of the state that was read
-    List<Revised> read(long from, long to, long bytesMax) throws CompactedException;
+    List<RevisionChanges> read(long from, long to, long bytesMax) throws CompactedException;
 }

@@ -10,7 +10,7 @@ public interface FeedCursor extends AutoCloseable {
     /// behind what memory holds: then call it from a thread that may block.
     ///
     /// @throws CompactedException the KV floor has passed the cursor; it is over
-    List<Revised> next(long bytesMax) throws CompactedException;
+    List<RevisionChanges> next(long bytesMax) throws CompactedException;
 
     /// Whether [#next] can be answered from memory now.
     boolean isNear();

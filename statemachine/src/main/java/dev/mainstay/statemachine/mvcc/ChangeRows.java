@@ -3,7 +3,7 @@ package dev.mainstay.statemachine.mvcc;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ public final class ChangeRows {
         /// Puts what was added into the batch.
         public void finish() {
             if (row.size() > 0) {
-                batch.put(Family.CHANGES, key(first, part), row.toByteArray());
+                batch.put(ColumnFamily.CHANGES, key(first, part), row.toByteArray());
                 row.clear();
             }
         }
@@ -163,7 +163,8 @@ public final class ChangeRows {
     public static Walk walk(ByteReader reader, long from) {
         var start = rowWith(reader, from);
         return new Walk(
-                reader.scan(Family.CHANGES, start != null ? start : key(from, 0), null, false),
+                reader.scan(
+                        ColumnFamily.CHANGES, start != null ? start : key(from, 0), null, false),
                 from,
                 -1);
     }
@@ -187,12 +188,12 @@ public final class ChangeRows {
         }
         var row = start(reader, low);
         var from = key(row == null ? 0 : row.revision, 0);
-        return new Walk(reader.scan(Family.CHANGES, from, null, false), 0, lsn);
+        return new Walk(reader.scan(ColumnFamily.CHANGES, from, null, false), 0, lsn);
     }
 
     /// The row in which `revision` begins.
     static @Nullable RowStart start(ByteReader reader, long revision) {
-        try (var rows = reader.scan(Family.CHANGES, key(0, 0), key(revision, 1), true)) {
+        try (var rows = reader.scan(ColumnFamily.CHANGES, key(0, 0), key(revision, 1), true)) {
             if (!rows.next()) {
                 return null;
             }
@@ -213,18 +214,18 @@ public final class ChangeRows {
         byte @Nullable [] last = null;
         int deleted = 0;
         try (var rows =
-                reader.scan(Family.CHANGES, start != null ? start : key(0, 0), null, false)) {
+                reader.scan(ColumnFamily.CHANGES, start != null ? start : key(0, 0), null, false)) {
             while (rows.next()) {
                 var row = rows.key();
-                long revision = Numbers.int64(row, 0);
+                long revision = BigEndian.int64(row, 0);
                 if (isContinuation(row) ? revision >= limit : revision > limit) {
                     return limit;
                 }
                 if (last != null) {
                     if (deleted++ == max) {
-                        return Math.min(limit, Numbers.int64(last, 0));
+                        return Math.min(limit, BigEndian.int64(last, 0));
                     }
-                    batch.delete(Family.CHANGES, last);
+                    batch.delete(ColumnFamily.CHANGES, last);
                 }
                 last = row;
             }
@@ -237,7 +238,7 @@ public final class ChangeRows {
     }
 
     private static byte @Nullable [] rowWith(ByteReader reader, long revision) {
-        try (var rows = reader.scan(Family.CHANGES, key(0, 0), key(revision, 1), true)) {
+        try (var rows = reader.scan(ColumnFamily.CHANGES, key(0, 0), key(revision, 1), true)) {
             return rows.next() ? rows.key() : null;
         }
     }

@@ -1,10 +1,10 @@
 package dev.mainstay.statemachine.mvcc;
 
-import dev.mainstay.statemachine.mvcc.Marks.Cursors;
+import dev.mainstay.statemachine.mvcc.StateMetadata.Cursors;
 import dev.mainstay.statemachine.storage.ByteBatch;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 
 /// Finds what lies below the floors, a bounded piece at a time: superseded versions by walking
 /// `changes` from where the last piece ended, outcomes by their age, then the rows of `changes`.
@@ -15,10 +15,10 @@ public final class Garbage {
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
     private final ByteReader rows;
-    private final Marks marks;
+    private final StateMetadata marks;
     private final int deletionsMax;
 
-    public Garbage(ByteReader rows, Marks marks, int deletionsMax) {
+    public Garbage(ByteReader rows, StateMetadata marks, int deletionsMax) {
         this.rows = rows;
         this.marks = marks;
         this.deletionsMax = deletionsMax;
@@ -33,7 +33,7 @@ public final class Garbage {
     }
 
     /// Puts the deletions of one piece into `batch`, with the marks that say how far it got.
-    public Marks collect(ByteBatch batch) {
+    public StateMetadata collect(ByteBatch batch) {
         var cursors = versions(batch);
         if (cursors.outcomes() < marks.floors().outcome()) {
             cursors = new Cursors(cursors.kv(), cursors.others(), outcomes(batch), cursors.rows());
@@ -44,7 +44,7 @@ public final class Garbage {
             cursors = new Cursors(cursors.kv(), cursors.others(), cursors.outcomes(), rest);
         }
         var after = marks.withCursors(cursors);
-        batch.put(Family.META, MetaRows.marks(), after.encode());
+        batch.put(ColumnFamily.META, MetaRows.marks(), after.encode());
         return after;
     }
 
@@ -96,9 +96,10 @@ public final class Garbage {
             boolean isDue = Keyspace.isKv(touched.key()) ? isKvDue : isOthersDue;
             if (isDue && touched.previous() > 0) {
                 long end = changed.revision();
-                batch.delete(Family.ENDED, Records.ended(end, touched.key()));
-                if (Records.isNoted(end, !touched.isPut())) {
-                    batch.delete(Family.ENDED_KEY, Records.endedKey(touched.key(), end));
+                batch.delete(ColumnFamily.ENDED, VersionRecords.ended(end, touched.key()));
+                if (VersionRecords.isNoted(end, !touched.isPut())) {
+                    batch.delete(
+                            ColumnFamily.ENDED_KEY, VersionRecords.endedKey(touched.key(), end));
                 }
             }
         }
@@ -116,22 +117,22 @@ public final class Garbage {
                 while (ids.remaining() > 0) {
                     forget(ids.raw(16), batch);
                 }
-                batch.delete(Family.OUTCOME_AGE, ages.key());
+                batch.delete(ColumnFamily.OUTCOME_AGE, ages.key());
             }
             return marks.floors().outcome();
         }
     }
 
     private void forget(byte[] firstId, ByteBatch batch) {
-        var row = rows.get(Family.OUTCOME, firstId);
+        var row = rows.get(ColumnFamily.OUTCOME, firstId);
         if (row != null && OutcomeRow.decode(row).isGarbage(marks.floors().outcome())) {
-            batch.delete(Family.OUTCOME, firstId);
+            batch.delete(ColumnFamily.OUTCOME, firstId);
         }
     }
 
     private ByteCursor ages() {
         var from = MetaRows.outcomeAge(marks.cursors().outcomes(), 0);
         var to = MetaRows.outcomeAge(marks.floors().outcome(), 0);
-        return rows.scan(Family.OUTCOME_AGE, from, to, false);
+        return rows.scan(ColumnFamily.OUTCOME_AGE, from, to, false);
     }
 }

@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 public final class History {
 
     private final StateReader reader;
-    private final Marks marks;
+    private final StateMetadata marks;
 
-    History(StateReader reader, Marks marks) {
+    History(StateReader reader, StateMetadata marks) {
         this.reader = reader;
         this.marks = marks;
     }

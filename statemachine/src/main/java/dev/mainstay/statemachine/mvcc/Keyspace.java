@@ -17,11 +17,8 @@ public final class Keyspace {
     /// Rows and index entries of SQL tables.
     public static final byte TABLE = 't';
 
-    private static final byte EPOCH = 'E';
-    private static final byte NAME = 'N';
-
     /// Written with each change of the catalog.
-    public static final Key CATALOG_EPOCH = Key.copyOf(CATALOG, EPOCH);
+    public static final Key CATALOG_EPOCH = Key.copyOf(CATALOG, CatalogPrefix.EPOCH);
 
     public static final KeyRange ALL_CATALOG =
             new KeyRange(Key.copyOf(CATALOG), Key.copyOf((byte) (CATALOG + 1)));
@@ -29,7 +26,9 @@ public final class Keyspace {
     /// Replication slots. Each value begins with eight bytes: the revision from which on history
     /// shall be kept, or 0.
     public static final KeyRange SLOTS =
-            new KeyRange(Key.copyOf(CATALOG, (byte) 'L'), Key.copyOf(CATALOG, (byte) 'M'));
+            new KeyRange(
+                    Key.copyOf(CATALOG, CatalogPrefix.SLOT),
+                    Key.copyOf(CATALOG, (byte) (CatalogPrefix.SLOT + 1)));
 
     private static final Key KV_END = Key.copyOf((byte) (KV + 1));
 
@@ -64,12 +63,16 @@ public final class Keyspace {
     public static boolean isDefinition(byte[] stored) {
         return stored.length > 1
                 && stored[0] == CATALOG
-                && (stored[1] == EPOCH || (stored[1] >= 'a' && stored[1] <= 'z'));
+                && (stored[1] == CatalogPrefix.EPOCH
+                        || (stored[1] >= CatalogPrefix.FIRST_OBJECT
+                                && stored[1] <= CatalogPrefix.LAST_OBJECT));
     }
 
     /// Whether the key is one of [#CATALOG] that exists as long as something has a name.
     public static boolean isName(Key stored) {
-        return stored.length() > 1 && stored.bytes()[0] == CATALOG && stored.bytes()[1] == NAME;
+        return stored.length() > 1
+                && stored.bytes()[0] == CATALOG
+                && stored.bytes()[1] == CatalogPrefix.NAME;
     }
 
     /// Whether any KV key can lie in `range`.

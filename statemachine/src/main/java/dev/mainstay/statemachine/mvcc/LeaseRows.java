@@ -17,7 +17,7 @@ public final class LeaseRows {
 
     public static byte[] ttl(long seconds) {
         var value = new byte[8];
-        Numbers.int64(value, 0, seconds);
+        BigEndian.int64(value, 0, seconds);
         return value;
     }
 
@@ -44,11 +44,11 @@ public final class LeaseRows {
     }
 
     static long id(byte[] row) {
-        return Numbers.int64(row, 1) ^ Long.MIN_VALUE;
+        return BigEndian.int64(row, 1) ^ Long.MIN_VALUE;
     }
 
     static long seconds(byte[] value) {
-        return Numbers.int64(value, 0);
+        return BigEndian.int64(value, 0);
     }
 
     static Key key(byte[] row) {
@@ -58,7 +58,7 @@ public final class LeaseRows {
     private static byte[] row(byte kind, long id, int more) {
         var row = new byte[9 + more];
         row[0] = kind;
-        Numbers.int64(row, 1, id ^ Long.MIN_VALUE);
+        BigEndian.int64(row, 1, id ^ Long.MIN_VALUE);
         return row;
     }
 }

@@ -3,9 +3,9 @@ package dev.mainstay.statemachine.mvcc;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The rows of the meta family: `p` to the [Marks], `s name` to a setting, `m n` to the revision at
-/// which the LSN reached `n` MB. And those of `outcome_age`: a revision and a log index to the keys
-/// of outcome rows.
+/// The rows of the meta family: `p` to the [StateMetadata], `s name` to a setting, `m n` to the
+/// revision at which the LSN reached `n` MB. And those of `outcome_age`: a revision and a log index
+/// to the keys of outcome rows.
 public final class MetaRows {
 
     private static final byte MARKS = 'p';
@@ -37,29 +37,29 @@ public final class MetaRows {
     public static byte[] megabyte(long number) {
         var row = new byte[9];
         row[0] = MEGABYTE;
-        Numbers.int64(row, 1, number);
+        BigEndian.int64(row, 1, number);
         return row;
     }
 
     public static byte[] number(long value) {
         var row = new byte[8];
-        Numbers.int64(row, 0, value);
+        BigEndian.int64(row, 0, value);
         return row;
     }
 
     public static long number(byte[] row) {
-        return Numbers.int64(row, 0);
+        return BigEndian.int64(row, 0);
     }
 
     public static byte[] outcomeAge(long revision, long index) {
         var row = new byte[16];
-        Numbers.int64(row, 0, revision);
-        Numbers.int64(row, 8, index);
+        BigEndian.int64(row, 0, revision);
+        BigEndian.int64(row, 8, index);
         return row;
     }
 
     static long revisionOfOutcomeAge(byte[] row) {
-        return Numbers.int64(row, 0);
+        return BigEndian.int64(row, 0);
     }
 
     /// The smallest byte string greater than all that begin with `prefix`, if `prefix` begins with

@@ -10,13 +10,13 @@ public final class OpenState {
 
     final ByteSnapshot snapshot;
     final StateReader reader;
-    final Marks marks;
-    final Definitions definitions;
+    final StateMetadata marks;
+    final DefinitionCache definitions;
 
     private final AtomicInteger users = new AtomicInteger(1);
 
     /// `marks` and `definitions` must be those of the snapshot, which belongs to this from now on.
-    public OpenState(ByteSnapshot snapshot, Marks marks, Definitions definitions) {
+    public OpenState(ByteSnapshot snapshot, StateMetadata marks, DefinitionCache definitions) {
         this.snapshot = snapshot;
         this.reader = new StateReader(snapshot);
         this.marks = marks;

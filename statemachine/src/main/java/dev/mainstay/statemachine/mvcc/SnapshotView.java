@@ -2,7 +2,7 @@ package dev.mainstay.statemachine.mvcc;
 
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteSnapshot;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +13,7 @@ public final class SnapshotView implements ReadView {
     private final OpenState state;
     private final ByteSnapshot snapshot;
     private final StateReader reader;
-    private final Marks marks;
+    private final StateMetadata marks;
 
     /// Guarded by `this`.
     private boolean isClosed;
@@ -30,7 +30,7 @@ public final class SnapshotView implements ReadView {
         return reader;
     }
 
-    public Marks marks() {
+    public StateMetadata marks() {
         return marks;
     }
 
@@ -69,12 +69,12 @@ public final class SnapshotView implements ReadView {
     public byte @Nullable [] record(byte[] key) {
         return Keyspace.isDefinition(key)
                 ? state.definitions.get(key, snapshot)
-                : snapshot.get(Family.CURRENT, key);
+                : snapshot.get(ColumnFamily.CURRENT, key);
     }
 
     @Override
     public ByteCursor records(byte[] from, byte @Nullable [] to, boolean descending) {
-        return snapshot.scan(Family.CURRENT, from, to, descending);
+        return snapshot.scan(ColumnFamily.CURRENT, from, to, descending);
     }
 
     @Override

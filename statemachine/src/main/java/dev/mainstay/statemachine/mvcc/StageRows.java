@@ -8,7 +8,7 @@ public final class StageRows {
 
     public static byte[] part(long txn, int part) {
         var row = new byte[12];
-        Numbers.int64(row, 0, txn);
+        BigEndian.int64(row, 0, txn);
         for (int i = 0; i < 4; i++) {
             row[8 + i] = (byte) (part >>> (24 - 8 * i));
         }
@@ -25,6 +25,6 @@ public final class StageRows {
     }
 
     static long txn(byte[] row) {
-        return Numbers.int64(row, 0);
+        return BigEndian.int64(row, 0);
     }
 }

@@ -5,7 +5,7 @@ import dev.mainstay.statemachine.mvcc.ReadView.Setting;
 import dev.mainstay.statemachine.mvcc.ReadView.Visitor;
 import dev.mainstay.statemachine.storage.ByteReader;
 import dev.mainstay.statemachine.storage.ByteReader.Span;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,21 +26,21 @@ public final class StateReader {
         return rows;
     }
 
-    public Marks marks() {
-        var row = rows.get(Family.META, MetaRows.marks());
-        return row == null ? Marks.EMPTY : Marks.decode(row);
+    public StateMetadata marks() {
+        var row = rows.get(ColumnFamily.META, MetaRows.marks());
+        return row == null ? StateMetadata.EMPTY : StateMetadata.decode(row);
     }
 
     public @Nullable Version get(Key key) {
-        var row = rows.get(Family.CURRENT, key.bytes());
-        return row == null ? null : Records.version(key.bytes(), row);
+        var row = rows.get(ColumnFamily.CURRENT, key.bytes());
+        return row == null ? null : VersionRecords.version(key.bytes(), row);
     }
 
     /// The version that `revision` saw.
     public @Nullable Version get(Key key, long revision) {
-        var newest = rows.get(Family.CURRENT, key.bytes());
-        if (newest != null && Records.modRevision(newest) <= revision) {
-            return Records.version(key.bytes(), newest);
+        var newest = rows.get(ColumnFamily.CURRENT, key.bytes());
+        if (newest != null && VersionRecords.modRevision(newest) <= revision) {
+            return VersionRecords.version(key.bytes(), newest);
         }
         long noted = firstNoted(key, revision);
         return older(noted > 0 ? endedRow(noted, key) : newest, key, revision);
@@ -52,22 +52,22 @@ public final class StateReader {
         byte[] row;
         do {
             end = firstNoted(key, end);
-            row = end > 0 ? endedRow(end, key) : rows.get(Family.CURRENT, key.bytes());
-        } while (end > 0 && (row == null || Records.modRevision(row) <= revision));
+            row = end > 0 ? endedRow(end, key) : rows.get(ColumnFamily.CURRENT, key.bytes());
+        } while (end > 0 && (row == null || VersionRecords.modRevision(row) <= revision));
         byte[] first = null;
-        while (row != null && Records.modRevision(row) > revision) {
+        while (row != null && VersionRecords.modRevision(row) > revision) {
             first = row;
-            row = endedRow(Records.modRevision(row), key);
+            row = endedRow(VersionRecords.modRevision(row), key);
         }
-        return first == null ? null : Records.version(key.bytes(), first);
+        return first == null ? null : VersionRecords.version(key.bytes(), first);
     }
 
     /// The first noted end of a version of the key after `revision`, or 0.
     private long firstNoted(Key key, long revision) {
-        var from = Records.endedKey(key, revision + 1);
-        var to = Records.endedKey(key, Long.MAX_VALUE);
-        try (var noted = rows.scan(Family.ENDED_KEY, from, to, false)) {
-            return noted.next() ? Records.endOf(noted.key()) : 0;
+        var from = VersionRecords.endedKey(key, revision + 1);
+        var to = VersionRecords.endedKey(key, Long.MAX_VALUE);
+        try (var noted = rows.scan(ColumnFamily.ENDED_KEY, from, to, false)) {
+            return noted.next() ? VersionRecords.endOf(noted.key()) : 0;
         }
     }
 
@@ -75,34 +75,34 @@ public final class StateReader {
     /// must not have been deleted.
     @Nullable Version older(byte @Nullable [] row, Key key, long revision) {
         var older = row;
-        while (older != null && Records.modRevision(older) > revision) {
-            boolean isCreatedLater = Records.isCreatedAfter(revision, key.bytes(), older);
-            older = isCreatedLater ? null : endedRow(Records.modRevision(older), key);
+        while (older != null && VersionRecords.modRevision(older) > revision) {
+            boolean isCreatedLater = VersionRecords.isCreatedAfter(revision, key.bytes(), older);
+            older = isCreatedLater ? null : endedRow(VersionRecords.modRevision(older), key);
         }
-        return older == null ? null : Records.version(key.bytes(), older);
+        return older == null ? null : VersionRecords.version(key.bytes(), older);
     }
 
     /// Whether the key, which existed at `revision`, has never been deleted since. Looks at its
     /// newest [#LOOKS_MAX] versions.
     public boolean hasLasted(Key key, long revision) {
-        var row = rows.get(Family.CURRENT, key.bytes());
+        var row = rows.get(ColumnFamily.CURRENT, key.bytes());
         for (int i = 0; i < LOOKS_MAX && row != null; i++) {
-            if (Records.modRevision(row) <= revision) {
+            if (VersionRecords.modRevision(row) <= revision) {
                 return true;
             }
-            row = endedRow(Records.modRevision(row), key);
+            row = endedRow(VersionRecords.modRevision(row), key);
         }
         return row != null;
     }
 
     byte @Nullable [] endedRow(long end, Key key) {
-        return rows.get(Family.ENDED, Records.ended(end, key));
+        return rows.get(ColumnFamily.ENDED, VersionRecords.ended(end, key));
     }
 
     /// The version that `end` superseded or deleted, or null if it is no longer kept.
     public @Nullable Version ended(long end, Key key) {
         var row = endedRow(end, key);
-        return row == null ? null : Records.version(key.bytes(), row);
+        return row == null ? null : VersionRecords.version(key.bytes(), row);
     }
 
     /// The version that exactly `revision` wrote, or null if it is no longer kept.
@@ -117,11 +117,12 @@ public final class StateReader {
             return;
         }
         var to = range.to() == null ? null : range.to().bytes();
-        try (var newest = rows.scan(Family.CURRENT, range.from().bytes(), to, descending)) {
+        try (var newest = rows.scan(ColumnFamily.CURRENT, range.from().bytes(), to, descending)) {
             boolean wantsMore = true;
             while (wantsMore && newest.next()) {
                 var key = newest.key();
-                wantsMore = visitor.visit(Key.wrap(key), Records.version(key, newest.value()));
+                wantsMore =
+                        visitor.visit(Key.wrap(key), VersionRecords.version(key, newest.value()));
             }
         }
     }
@@ -133,12 +134,16 @@ public final class StateReader {
         }
         var to = range.to();
         var end = to == null ? null : to.bytes();
-        var escapedEnd = to == null ? null : Records.escape(to);
+        var escapedEnd = to == null ? null : VersionRecords.escape(to);
         var from = range.from();
-        try (var newest = rows.scan(Family.CURRENT, from.bytes(), end, descending);
+        try (var newest = rows.scan(ColumnFamily.CURRENT, from.bytes(), end, descending);
                 var noted =
-                        rows.scan(Family.ENDED_KEY, Records.escape(from), escapedEnd, descending)) {
-            new PastWalk(this, newest, noted, revision, descending).run(visitor);
+                        rows.scan(
+                                ColumnFamily.ENDED_KEY,
+                                VersionRecords.escape(from),
+                                escapedEnd,
+                                descending)) {
+            new HistoricalScan(this, newest, noted, revision, descending).run(visitor);
         }
     }
 
@@ -147,19 +152,19 @@ public final class StateReader {
             return 0;
         }
         var to = range.to() == null ? null : range.to().bytes();
-        return rows.count(Family.CURRENT, range.from().bytes(), to);
+        return rows.count(ColumnFamily.CURRENT, range.from().bytes(), to);
     }
 
     /// The TTL in seconds that was granted, or -1 if there is no such lease.
     public long leaseSeconds(long id) {
-        var ttl = rows.get(Family.LEASE, LeaseRows.lease(id));
+        var ttl = rows.get(ColumnFamily.LEASE, LeaseRows.lease(id));
         return ttl == null ? -1 : LeaseRows.seconds(ttl);
     }
 
     public List<LeaseState> leases() {
         var found = new ArrayList<LeaseState>();
         var from = LeaseRows.firstLease();
-        try (var leases = rows.scan(Family.LEASE, from, LeaseRows.endOfLeases(), false)) {
+        try (var leases = rows.scan(ColumnFamily.LEASE, from, LeaseRows.endOfLeases(), false)) {
             while (leases.next()) {
                 var seconds = LeaseRows.seconds(leases.value());
                 found.add(new LeaseState(LeaseRows.id(leases.key()), seconds));
@@ -174,7 +179,7 @@ public final class StateReader {
         var found = new ArrayList<Key>();
         long bytes = 0;
         var from = LeaseRows.firstKey(id);
-        try (var keys = rows.scan(Family.LEASE, from, LeaseRows.endOfKeys(id), false)) {
+        try (var keys = rows.scan(ColumnFamily.LEASE, from, LeaseRows.endOfKeys(id), false)) {
             while (found.size() < atMost && bytes < bytesMax && keys.next()) {
                 var key = LeaseRows.key(keys.key());
                 bytes += key.length();
@@ -187,18 +192,18 @@ public final class StateReader {
     /// As [#leaseKeys], or null if that would have to wait for a disk.
     public @Nullable List<Key> leaseKeysInMemory(long id, long bytesMax) {
         var span = new Span(LeaseRows.firstKey(id), LeaseRows.endOfKeys(id));
-        var rows = this.rows.peekKeys(Family.LEASE, span, bytesMax);
+        var rows = this.rows.peekKeys(ColumnFamily.LEASE, span, bytesMax);
         return rows == null ? null : rows.stream().map(LeaseRows::key).toList();
     }
 
     public byte @Nullable [] setting(String name) {
-        return rows.get(Family.META, MetaRows.setting(name));
+        return rows.get(ColumnFamily.META, MetaRows.setting(name));
     }
 
     public List<Setting> settings(String prefix) {
         var found = new ArrayList<Setting>();
         var from = MetaRows.setting(prefix);
-        try (var settings = rows.scan(Family.META, from, MetaRows.endOfPrefix(from), false)) {
+        try (var settings = rows.scan(ColumnFamily.META, from, MetaRows.endOfPrefix(from), false)) {
             while (settings.next()) {
                 found.add(new Setting(MetaRows.settingName(settings.key()), settings.value()));
             }

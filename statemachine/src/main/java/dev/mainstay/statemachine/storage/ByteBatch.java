@@ -3,12 +3,12 @@ package dev.mainstay.statemachine.storage;
 /// Writes that take effect together. Belongs to one thread; reusable after [#clear].
 public interface ByteBatch extends AutoCloseable {
 
-    void put(Family family, byte[] key, byte[] value);
+    void put(ColumnFamily family, byte[] key, byte[] value);
 
-    void delete(Family family, byte[] key);
+    void delete(ColumnFamily family, byte[] key);
 
     /// Deletes `from <= key < to`.
-    void deleteRange(Family family, byte[] from, byte[] to);
+    void deleteRange(ColumnFamily family, byte[] from, byte[] to);
 
     int count();
 

@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 public interface ByteReader {
 
     /// The value under `key`, or null. The caller may keep the array.
-    byte @Nullable [] get(Family family, byte[] key);
+    byte @Nullable [] get(ColumnFamily family, byte[] key);
 
     /// What [#get] gives, if that is known without waiting for a disk, else null.
-    default @Nullable Peeked peek(Family family, byte[] key) {
+    default @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         return new Peeked(get(family, key));
     }
 
     /// The first keys of `span`, until they have `bytesMax` bytes together; null if that is not
     /// known without waiting for a disk.
-    default @Nullable List<byte[]> peekKeys(Family family, Span span, long bytesMax) {
+    default @Nullable List<byte[]> peekKeys(ColumnFamily family, Span span, long bytesMax) {
         var found = new ArrayList<byte[]>();
         long bytes = 0;
         try (var entries = scan(family, span.from(), span.to(), false)) {
@@ -36,17 +36,17 @@ public interface ByteReader {
 
     /// Brings what lies under `keys` and in `spans` into memory, from many places of the disk at a
     /// time: reads of them wait no more.
-    default void readAhead(Family family, List<byte[]> keys, List<Span> spans) {}
+    default void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {}
 
     /// Brings the beginning of a span into memory: as much as a writer can need of it. The caller
     /// waits for the disk instead of the writer.
-    default void readAhead(Family family, Span span) {}
+    default void readAhead(ColumnFamily family, Span span) {}
 
     /// The keys with `from <= key < to`; `to` null: to the end.
     record Span(byte[] from, byte @Nullable [] to) {}
 
     /// The number of entries with `from <= key < to`.
-    default long count(Family family, byte[] from, byte @Nullable [] to) {
+    default long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         try (var entries = scan(family, from, to, false)) {
             long count = 0;
             while (entries.next()) {
@@ -61,11 +61,11 @@ public interface ByteReader {
 
     /// As an ascending [#scan], for what is read for the last time: it takes no place in memory
     /// from what is read often.
-    default ByteCursor scanOnce(Family family, byte[] from, byte[] to) {
+    default ByteCursor scanOnce(ColumnFamily family, byte[] from, byte[] to) {
         return scan(family, from, to, false);
     }
 
     /// The entries with `from <= key < to` (`to` null: to the end), ascending or descending. The
     /// caller closes the cursor, on the thread that opened it.
-    ByteCursor scan(Family family, byte[] from, byte @Nullable [] to, boolean descending);
+    ByteCursor scan(ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending);
 }

@@ -40,7 +40,7 @@ public interface ByteStore extends ByteReader, AutoCloseable {
     void verify();
 
     /// Roughly how many bytes a range takes, found without reading it; 0 where that is not known.
-    default long sizeOf(Family family, byte[] from, byte[] to) {
+    default long sizeOf(ColumnFamily family, byte[] from, byte[] to) {
         return 0;
     }
 

@@ -44,12 +44,13 @@ public final class MemoryByteStore implements ByteStore {
     }
 
     @Override
-    public byte @Nullable [] get(Family family, byte[] key) {
+    public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return current().get(family, key);
     }
 
     @Override
-    public ByteCursor scan(Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+    public ByteCursor scan(
+            ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         return new Cursor(current().family(family).walk(from, to, descending));
     }
 
@@ -137,14 +138,14 @@ public final class MemoryByteStore implements ByteStore {
         }
 
         @Override
-        public byte @Nullable [] get(Family family, byte[] key) {
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
             checkSnapshotOpen();
             return state.get(family, key);
         }
 
         @Override
         public ByteCursor scan(
-                Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+                ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
             checkSnapshotOpen();
             return new Cursor(state.family(family).walk(from, to, descending));
         }
@@ -214,19 +215,19 @@ public final class MemoryByteStore implements ByteStore {
         private boolean isBatchClosed;
 
         @Override
-        public void put(Family family, byte[] key, byte[] value) {
+        public void put(ColumnFamily family, byte[] key, byte[] value) {
             add(new MemoryState.Step.Put(family, key.clone(), value.clone()));
             bytes += key.length + value.length;
         }
 
         @Override
-        public void delete(Family family, byte[] key) {
+        public void delete(ColumnFamily family, byte[] key) {
             add(new MemoryState.Step.Delete(family, key.clone()));
             bytes += key.length;
         }
 
         @Override
-        public void deleteRange(Family family, byte[] from, byte[] to) {
+        public void deleteRange(ColumnFamily family, byte[] from, byte[] to) {
             add(new MemoryState.Step.DeleteRange(family, from.clone(), to.clone()));
             bytes += from.length + to.length;
         }

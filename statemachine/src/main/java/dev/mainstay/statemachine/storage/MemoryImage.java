@@ -21,7 +21,7 @@ final class MemoryImage {
             Files.createDirectory(directory);
             var file = Files.newOutputStream(directory.resolve(FILE));
             try (var out = new DataOutputStream(new BufferedOutputStream(file))) {
-                for (var family : Family.values()) {
+                for (var family : ColumnFamily.values()) {
                     writeFamily(state.family(family), out);
                 }
             }
@@ -34,8 +34,8 @@ final class MemoryImage {
         try (var in =
                 new DataInputStream(
                         new BufferedInputStream(Files.newInputStream(directory.resolve(FILE))))) {
-            var families = new EnumMap<Family, SortedBytes>(Family.class);
-            for (var family : Family.values()) {
+            var families = new EnumMap<ColumnFamily, SortedBytes>(ColumnFamily.class);
+            for (var family : ColumnFamily.values()) {
                 families.put(family, readFamily(in));
             }
             return new MemoryState(families);

@@ -9,25 +9,25 @@ import org.jspecify.annotations.Nullable;
 /// One state of a memory store, immutable.
 ///
 /// @param families those with entries
-record MemoryState(Map<Family, SortedBytes> families) {
+record MemoryState(Map<ColumnFamily, SortedBytes> families) {
 
-    static final MemoryState EMPTY = new MemoryState(new EnumMap<>(Family.class));
+    static final MemoryState EMPTY = new MemoryState(new EnumMap<>(ColumnFamily.class));
 
     MemoryState {
         families = Collections.unmodifiableMap(families);
     }
 
-    SortedBytes family(Family family) {
+    SortedBytes family(ColumnFamily family) {
         return families.getOrDefault(family, SortedBytes.EMPTY);
     }
 
-    byte @Nullable [] get(Family family, byte[] key) {
+    byte @Nullable [] get(ColumnFamily family, byte[] key) {
         var value = family(family).get(key);
         return value == null ? null : value.clone();
     }
 
     MemoryState with(List<Step> steps) {
-        var changed = new EnumMap<Family, SortedBytes>(Family.class);
+        var changed = new EnumMap<ColumnFamily, SortedBytes>(ColumnFamily.class);
         changed.putAll(families);
         for (var step : steps) {
             var before = changed.getOrDefault(step.family(), SortedBytes.EMPTY);
@@ -45,12 +45,12 @@ record MemoryState(Map<Family, SortedBytes> families) {
     /// One write of a batch. The arrays belong to it.
     sealed interface Step {
 
-        Family family();
+        ColumnFamily family();
 
-        record Put(Family family, byte[] key, byte[] value) implements Step {}
+        record Put(ColumnFamily family, byte[] key, byte[] value) implements Step {}
 
-        record Delete(Family family, byte[] key) implements Step {}
+        record Delete(ColumnFamily family, byte[] key) implements Step {}
 
-        record DeleteRange(Family family, byte[] from, byte[] to) implements Step {}
+        record DeleteRange(ColumnFamily family, byte[] from, byte[] to) implements Step {}
     }
 }

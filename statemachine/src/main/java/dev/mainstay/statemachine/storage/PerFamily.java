@@ -7,12 +7,12 @@ import java.util.function.Function;
 /// One thing for each family. Immutable.
 final class PerFamily<T> {
 
-    /// By the order of [Family].
+    /// By the order of [ColumnFamily].
     private final List<T> things;
 
-    PerFamily(Function<Family, T> thing) {
+    PerFamily(Function<ColumnFamily, T> thing) {
         var list = new ArrayList<T>();
-        for (var family : Family.values()) {
+        for (var family : ColumnFamily.values()) {
             list.add(thing.apply(family));
         }
         things = List.copyOf(list);
@@ -20,7 +20,7 @@ final class PerFamily<T> {
 
     // On the path of every read and write; EnumMap would do, were its answer never null.
     @SuppressWarnings("EnumOrdinal")
-    T of(Family family) {
+    T of(ColumnFamily family) {
         return things.get(family.ordinal());
     }
 

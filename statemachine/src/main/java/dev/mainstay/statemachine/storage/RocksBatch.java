@@ -40,20 +40,20 @@ final class RocksBatch implements ByteBatch {
     }
 
     @Override
-    public void put(Family family, byte[] key, byte[] value) {
+    public void put(ColumnFamily family, byte[] key, byte[] value) {
         begin(PUT, FAMILY_PUT, family, key.length + value.length);
         append(key);
         append(value);
     }
 
     @Override
-    public void delete(Family family, byte[] key) {
+    public void delete(ColumnFamily family, byte[] key) {
         begin(DELETE, FAMILY_DELETE, family, key.length);
         append(key);
     }
 
     @Override
-    public void deleteRange(Family family, byte[] from, byte[] to) {
+    public void deleteRange(ColumnFamily family, byte[] from, byte[] to) {
         if (Arrays.compareUnsigned(from, to) >= 0) {
             checkOpen();
             return;
@@ -103,7 +103,7 @@ final class RocksBatch implements ByteBatch {
         return bytes;
     }
 
-    private void begin(byte tag, byte familyTag, Family family, int payload) {
+    private void begin(byte tag, byte familyTag, ColumnFamily family, int payload) {
         checkOpen();
         reserve(Math.addExact(payload, RECORD_OVERHEAD_MAX));
         count++;

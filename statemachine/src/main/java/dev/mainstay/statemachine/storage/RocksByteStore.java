@@ -37,7 +37,8 @@ public final class RocksByteStore implements ByteStore {
     /// As many flushes may wait to be merged while there is no room for it.
     private static final int FILES_SHORT = 1_000;
 
-    private static final List<Family> HOLD_VALUES = List.of(Family.CURRENT, Family.ENDED);
+    private static final List<ColumnFamily> HOLD_VALUES =
+            List.of(ColumnFamily.CURRENT, ColumnFamily.ENDED);
     private static final String IMMUTABLE_MEMTABLES = "rocksdb.num-immutable-mem-table";
 
     private final RocksDatabase database;
@@ -76,17 +77,17 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
-    public byte @Nullable [] get(Family family, byte[] key) {
+    public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return newest.get(family, key);
     }
 
     @Override
-    public @Nullable Peeked peek(Family family, byte[] key) {
+    public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         return newest.peek(family, key);
     }
 
     @Override
-    public @Nullable List<byte[]> peekKeys(Family family, Span span, long bytesMax) {
+    public @Nullable List<byte[]> peekKeys(ColumnFamily family, Span span, long bytesMax) {
         return newest.peekKeys(family, span, bytesMax);
     }
 
@@ -96,17 +97,18 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
-    public void readAhead(Family family, List<byte[]> keys, List<Span> spans) {
+    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
         newest.readAhead(family, keys, spans);
     }
 
     @Override
-    public void readAhead(Family family, Span span) {
+    public void readAhead(ColumnFamily family, Span span) {
         newest.readAhead(family, span);
     }
 
     @Override
-    public ByteCursor scan(Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+    public ByteCursor scan(
+            ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         return newest.scan(family, from, to, descending);
     }
 
@@ -203,12 +205,12 @@ public final class RocksByteStore implements ByteStore {
     }
 
     @Override
-    public long sizeOf(Family family, byte[] from, byte[] to) {
+    public long sizeOf(ColumnFamily family, byte[] from, byte[] to) {
         return database.sizeOf(family, from, to);
     }
 
     @Override
-    public long count(Family family, byte[] from, byte @Nullable [] to) {
+    public long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return newest.count(family, from, to);
     }
 

@@ -11,7 +11,7 @@ import org.rocksdb.Slice;
 final class RocksCursor implements ByteCursor {
 
     private final RocksReader reader;
-    private final Family family;
+    private final ColumnFamily family;
     private final Range range;
     private final boolean descending;
 
@@ -28,7 +28,7 @@ final class RocksCursor implements ByteCursor {
     /// @param isPassing whether what is read from disk for it will hardly be read again
     RocksCursor(
             RocksReader reader,
-            Family family,
+            ColumnFamily family,
             byte[] from,
             byte @Nullable [] to,
             boolean descending,

@@ -26,7 +26,7 @@ final class RocksDatabase {
     private final PerFamily<ColumnFamilyHandle> handles;
     private final PerFamily<Integer> ids;
 
-    final Lifetime lifetime = new Lifetime("store", this::free);
+    final NativeLifetime lifetime = new NativeLifetime("store", this::free);
     final RocksDB rocks;
 
     /// For reads of the newest state; never changed, hence shared.
@@ -34,7 +34,7 @@ final class RocksDatabase {
 
     final DiskWaits waits = new DiskWaits(DiskWaits::fetchedBytes);
     final ParallelReads parallelReads = new ParallelReads();
-    final MergeErrors mergeErrors = new MergeErrors();
+    final CompactionErrors mergeErrors = new CompactionErrors();
 
     /// How large the files may become together while some are merged.
     private volatile long mergedMax = RocksOptions.FAR;
@@ -96,7 +96,7 @@ final class RocksDatabase {
     }
 
     /// Roughly how many bytes a range takes, found without reading it.
-    long sizeOf(Family family, byte[] from, byte[] to) {
+    long sizeOf(ColumnFamily family, byte[] from, byte[] to) {
         lifetime.enter();
         try (var begin = new Slice(from);
                 var end = new Slice(to)) {
@@ -129,7 +129,7 @@ final class RocksDatabase {
         return mergeErrors.errors(count, isShort);
     }
 
-    ColumnFamilyHandle handle(Family family) {
+    ColumnFamilyHandle handle(ColumnFamily family) {
         return handles.of(family);
     }
 

@@ -51,19 +51,19 @@ final class RocksOptions implements AutoCloseable {
         setDatabase(settings, writeBuffers);
         var tables = tables(own(new BloomFilter(10, false)));
         families = new ArrayList<>();
-        for (var family : Family.values()) {
+        for (var family : ColumnFamily.values()) {
             var options = own(new ColumnFamilyOptions());
             setFamily(options, settings, tables);
             options.setLevel0FileNumCompactionTrigger(filesBeforeMerge(family))
                     .setLevel0SlowdownWritesTrigger(filesBeforeDelay(family))
                     .setLevel0StopWritesTrigger(filesBeforeStop(family));
-            if (family == Family.ENDED) {
+            if (family == ColumnFamily.ENDED) {
                 // Written with each put, and seldom read: merging later, and more at a time, takes
                 // less work.
                 options.setCompressionType(CompressionType.NO_COMPRESSION)
                         .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
             }
-            if (family == Family.ENDED_KEY) {
+            if (family == ColumnFamily.ENDED_KEY) {
                 // Small rows at places all over the family. Merged into one last level, all of it
                 // would be written again every few flushes, more each time.
                 options.setCompactionStyle(CompactionStyle.UNIVERSAL);
@@ -185,7 +185,7 @@ final class RocksOptions implements AutoCloseable {
     }
 
     /// How many flushes gather before they are merged with what is there.
-    static int filesBeforeMerge(Family family) {
+    static int filesBeforeMerge(ColumnFamily family) {
         return switch (family) {
             case ENDED -> 16;
             case ENDED_KEY -> 8;
@@ -194,16 +194,16 @@ final class RocksOptions implements AutoCloseable {
     }
 
     /// How many flushes may wait to be merged until writes go slower.
-    static int filesBeforeDelay(Family family) {
-        return family == Family.ENDED ? 32 : 20;
+    static int filesBeforeDelay(ColumnFamily family) {
+        return family == ColumnFamily.ENDED ? 32 : 20;
     }
 
     /// How many flushes may wait to be merged until writes wait too.
-    static int filesBeforeStop(Family family) {
-        return family == Family.ENDED ? 48 : 36;
+    static int filesBeforeStop(ColumnFamily family) {
+        return family == ColumnFamily.ENDED ? 48 : 36;
     }
 
-    private static boolean isReadByKey(Family family) {
+    private static boolean isReadByKey(ColumnFamily family) {
         return switch (family) {
             case CURRENT, OUTCOME, LEASE -> true;
             case ENDED, ENDED_KEY, CHANGES, OUTCOME_AGE, STAGE, META -> false;
@@ -212,8 +212,8 @@ final class RocksOptions implements AutoCloseable {
 
     // RocksDB always has a family of its own, which becomes ours with the most records: its
     // records in a batch are a byte shorter.
-    private static byte[] nameOf(Family family) {
-        return family == Family.CURRENT
+    private static byte[] nameOf(ColumnFamily family) {
+        return family == ColumnFamily.CURRENT
                 ? RocksDB.DEFAULT_COLUMN_FAMILY
                 : family.name().getBytes(StandardCharsets.US_ASCII);
     }

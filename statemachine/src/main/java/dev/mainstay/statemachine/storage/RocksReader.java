@@ -17,7 +17,10 @@ import org.rocksdb.Status;
 /// @param options name the state
 /// @param snapshot the state, null for the newest
 record RocksReader(
-        RocksDatabase database, Lifetime lifetime, ReadOptions options, @Nullable Snapshot snapshot)
+        RocksDatabase database,
+        NativeLifetime lifetime,
+        ReadOptions options,
+        @Nullable Snapshot snapshot)
         implements ByteReader {
 
     /// A range that is counted again and again, as by Kubernetes, stays in the cache up to here.
@@ -27,7 +30,7 @@ record RocksReader(
     private static final long AHEAD_BYTES_MAX = 64 << 20;
 
     @Override
-    public byte @Nullable [] get(Family family, byte[] key) {
+    public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         lifetime.enter();
         long begun = System.nanoTime();
         try {
@@ -48,7 +51,7 @@ record RocksReader(
     /// RocksDB's other way to read from memory only, an option of `get`, throws for each key that
     /// it does not find there.
     @Override
-    public @Nullable Peeked peek(Family family, byte[] key) {
+    public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         lifetime.enter();
         try {
             var found = new Holder<byte[]>();
@@ -64,7 +67,7 @@ record RocksReader(
     }
 
     @Override
-    public @Nullable List<byte[]> peekKeys(Family family, Span span, long bytesMax) {
+    public @Nullable List<byte[]> peekKeys(ColumnFamily family, Span span, long bytesMax) {
         var found = new ArrayList<byte[]>();
         long bytes = 0;
         lifetime.enter();
@@ -98,7 +101,7 @@ record RocksReader(
     }
 
     @Override
-    public void readAhead(Family family, List<byte[]> keys, List<Span> spans) {
+    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
         var reads = new ArrayList<Runnable>(keys.size() + spans.size());
         spans.forEach(span -> reads.add(() -> readAhead(family, span)));
         keys.forEach(key -> reads.add(() -> get(family, key)));
@@ -106,7 +109,7 @@ record RocksReader(
     }
 
     @Override
-    public void readAhead(Family family, Span span) {
+    public void readAhead(ColumnFamily family, Span span) {
         long bytes = 0;
         try (var entries = openOnce(family, span)) {
             while (bytes < AHEAD_BYTES_MAX && entries.next()) {
@@ -116,19 +119,20 @@ record RocksReader(
     }
 
     @Override
-    public ByteCursor scan(Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+    public ByteCursor scan(
+            ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         lifetime.enter();
         return new RocksCursor(this, family, from, to, descending, false);
     }
 
     @Override
-    public ByteCursor scanOnce(Family family, byte[] from, byte[] to) {
+    public ByteCursor scanOnce(ColumnFamily family, byte[] from, byte[] to) {
         lifetime.enter();
         return new RocksCursor(this, family, from, to, false, true);
     }
 
     /// Walks a large span without pushing everything else out of the cache.
-    private RocksCursor openOnce(Family family, Span span) {
+    private RocksCursor openOnce(ColumnFamily family, Span span) {
         var to = span.to();
         boolean isLarge = to == null || database.sizeOf(family, span.from(), to) > CACHED_BYTES_MAX;
         lifetime.enter();
@@ -136,7 +140,7 @@ record RocksReader(
     }
 
     @Override
-    public long count(Family family, byte[] from, byte @Nullable [] to) {
+    public long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         try (var entries = openOnce(family, new Span(from, to))) {
             long count = 0;
             while (entries.next()) {

@@ -7,7 +7,7 @@ import org.rocksdb.ReadOptions;
 /// A fixed state of a RocksDB, which it keeps open. Any thread.
 final class RocksSnapshot implements ByteSnapshot {
 
-    private final Lifetime lifetime;
+    private final NativeLifetime lifetime;
     private final RocksReader reader;
 
     /// The caller has entered the database's lifetime, which the snapshot leaves at its end.
@@ -17,7 +17,7 @@ final class RocksSnapshot implements ByteSnapshot {
         var snapshot = database.rocks.getSnapshot();
         var options = new ReadOptions().setSnapshot(snapshot);
         lifetime =
-                new Lifetime(
+                new NativeLifetime(
                         "snapshot",
                         () -> {
                             options.close();
@@ -30,17 +30,17 @@ final class RocksSnapshot implements ByteSnapshot {
     }
 
     @Override
-    public byte @Nullable [] get(Family family, byte[] key) {
+    public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return reader.get(family, key);
     }
 
     @Override
-    public @Nullable Peeked peek(Family family, byte[] key) {
+    public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
         return reader.peek(family, key);
     }
 
     @Override
-    public @Nullable List<byte[]> peekKeys(Family family, Span span, long bytesMax) {
+    public @Nullable List<byte[]> peekKeys(ColumnFamily family, Span span, long bytesMax) {
         return reader.peekKeys(family, span, bytesMax);
     }
 
@@ -50,22 +50,23 @@ final class RocksSnapshot implements ByteSnapshot {
     }
 
     @Override
-    public void readAhead(Family family, List<byte[]> keys, List<Span> spans) {
+    public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
         reader.readAhead(family, keys, spans);
     }
 
     @Override
-    public void readAhead(Family family, Span span) {
+    public void readAhead(ColumnFamily family, Span span) {
         reader.readAhead(family, span);
     }
 
     @Override
-    public long count(Family family, byte[] from, byte @Nullable [] to) {
+    public long count(ColumnFamily family, byte[] from, byte @Nullable [] to) {
         return reader.count(family, from, to);
     }
 
     @Override
-    public ByteCursor scan(Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+    public ByteCursor scan(
+            ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         return reader.scan(family, from, to, descending);
     }
 

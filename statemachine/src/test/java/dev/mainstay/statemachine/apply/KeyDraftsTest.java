@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.statemachine.mvcc.Key;
-import dev.mainstay.statemachine.mvcc.Records;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +29,10 @@ class KeyDraftsTest {
         var store = new MemoryByteStore();
         var batch = store.newBatch();
         for (int i = 0; i < 50; i++) {
-            batch.put(Family.CURRENT, key(i).bytes(), Records.record(key(i), version(1, MB)));
+            batch.put(
+                    ColumnFamily.CURRENT,
+                    key(i).bytes(),
+                    VersionRecords.record(key(i), version(1, MB)));
         }
         store.write(batch);
         var stored = new StateReader(store);

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.statemachine.mvcc.Key;
-import dev.mainstay.statemachine.mvcc.Records;
 import dev.mainstay.statemachine.mvcc.StateReader;
 import dev.mainstay.statemachine.mvcc.Version;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.mvcc.VersionRecords;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import org.junit.jupiter.api.Test;
 
@@ -26,13 +26,13 @@ class NewestVersionsTest {
 
     private void store(Key key, Version version) {
         var batch = store.newBatch();
-        batch.put(Family.CURRENT, key.bytes(), Records.record(key, version));
+        batch.put(ColumnFamily.CURRENT, key.bytes(), VersionRecords.record(key, version));
         store.write(batch);
     }
 
     private void erase(Key key) {
         var batch = store.newBatch();
-        batch.delete(Family.CURRENT, key.bytes());
+        batch.delete(ColumnFamily.CURRENT, key.bytes());
         store.write(batch);
     }
 

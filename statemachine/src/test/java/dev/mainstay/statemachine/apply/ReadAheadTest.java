@@ -12,10 +12,10 @@ import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.KeyRange;
-import dev.mainstay.statemachine.mvcc.Marks;
+import dev.mainstay.statemachine.mvcc.StateMetadata;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import dev.mainstay.statemachine.storage.ByteReader;
-import dev.mainstay.statemachine.storage.Family;
+import dev.mainstay.statemachine.storage.ColumnFamily;
 import dev.mainstay.statemachine.storage.MemoryByteStore;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -31,19 +31,19 @@ class ReadAheadTest {
     private final MemoryByteStore store = new MemoryByteStore();
     private final Set<String> ahead = new TreeSet<>();
     private Transition transition = new Transition(new SlowDisk(store, ahead));
-    private Marks marks = Marks.EMPTY;
+    private StateMetadata marks = StateMetadata.EMPTY;
     private long ids;
 
     /// Has only keys with an `m` in memory, and knows what it was asked for.
     private record SlowDisk(MemoryByteStore store, Set<String> ahead) implements ByteReader {
 
         @Override
-        public byte @Nullable [] get(Family family, byte[] key) {
+        public byte @Nullable [] get(ColumnFamily family, byte[] key) {
             return store.get(family, key);
         }
 
         @Override
-        public @Nullable Peeked peek(Family family, byte[] key) {
+        public @Nullable Peeked peek(ColumnFamily family, byte[] key) {
             return text(key).contains("m") ? new Peeked(get(family, key)) : null;
         }
 
@@ -53,7 +53,7 @@ class ReadAheadTest {
         }
 
         @Override
-        public void readAhead(Family family, List<byte[]> keys, List<Span> spans) {
+        public void readAhead(ColumnFamily family, List<byte[]> keys, List<Span> spans) {
             keys.forEach(key -> ahead.add(text(key)));
             spans.forEach(span -> ahead.add(text(span.from()) + "-" + text(span.to())));
         }
@@ -64,7 +64,7 @@ class ReadAheadTest {
 
         @Override
         public ByteCursor scan(
-                Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+                ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
             return store.scan(family, from, to, descending);
         }
     }

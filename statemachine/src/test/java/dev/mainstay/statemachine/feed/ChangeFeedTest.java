@@ -31,7 +31,7 @@ class ChangeFeedTest {
             long next = feed.newest() + 1;
             var version = new Version(next, next, 1, 0, new byte[VALUE_BYTES]);
             var change = new Change(Key.copyOf((byte) 1), version, null);
-            feed.publish(List.of(new Revised(next, List.of(change))), 0);
+            feed.publish(List.of(new RevisionChanges(next, List.of(change))), 0);
         }
     }
 

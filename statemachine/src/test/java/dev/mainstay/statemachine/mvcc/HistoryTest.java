@@ -29,11 +29,11 @@ class HistoryTest {
 
     private static History history(MemoryByteStore store, long newest, long floor) {
         var position = new Position(1, 1, newest, newest * 10 + 5, 1);
-        var marks = Marks.EMPTY.withPosition(position);
-        var floors = new Marks.Floors(floor, floor, floor);
+        var marks = StateMetadata.EMPTY.withPosition(position);
+        var floors = new StateMetadata.Floors(floor, floor, floor);
         return new History(
                 new StateReader(store),
-                new Marks(
+                new StateMetadata(
                         marks.position(),
                         floors,
                         marks.sums(),

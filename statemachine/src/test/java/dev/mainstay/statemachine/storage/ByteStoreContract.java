@@ -53,26 +53,26 @@ abstract class ByteStoreContract {
 
     @Test
     void get_returnsWhatWasPut_perFamily() {
-        put(store, Family.CURRENT, "a", "1");
-        put(store, Family.META, "a", "2");
+        put(store, ColumnFamily.CURRENT, "a", "1");
+        put(store, ColumnFamily.META, "a", "2");
 
-        assertThat(store.get(Family.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
-        assertThat(store.get(Family.META, bytes("a"))).isEqualTo(bytes("2"));
-        assertThat(store.get(Family.LEASE, bytes("a"))).isNull();
+        assertThat(store.get(ColumnFamily.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
+        assertThat(store.get(ColumnFamily.META, bytes("a"))).isEqualTo(bytes("2"));
+        assertThat(store.get(ColumnFamily.LEASE, bytes("a"))).isNull();
     }
 
     @Test
     void keys_areOrderedAsUnsignedBytes() {
         try (var batch = store.newBatch()) {
             for (int first : new int[] {0xFF, 0x80, 0x00, 0x7F}) {
-                batch.put(Family.ENDED, new byte[] {(byte) first}, new byte[0]);
+                batch.put(ColumnFamily.ENDED, new byte[] {(byte) first}, new byte[0]);
             }
-            batch.put(Family.ENDED, new byte[] {0x7F, 0}, new byte[0]);
-            batch.put(Family.ENDED, new byte[0], new byte[0]);
+            batch.put(ColumnFamily.ENDED, new byte[] {0x7F, 0}, new byte[0]);
+            batch.put(ColumnFamily.ENDED, new byte[0], new byte[0]);
             store.write(batch);
         }
 
-        try (var cursor = store.scan(Family.ENDED, new byte[0], null, false)) {
+        try (var cursor = store.scan(ColumnFamily.ENDED, new byte[0], null, false)) {
             for (var key : new String[] {"", "00", "7f", "7f00", "80", "ff"}) {
                 assertThat(cursor.next()).isTrue();
                 assertThat(cursor.key()).asHexString().isEqualToIgnoringCase(key);
@@ -84,36 +84,37 @@ abstract class ByteStoreContract {
     @Test
     void scan_takesItsLowerBound_andNotItsUpper_inBothDirections() {
         for (var key : List.of("a", "b", "c", "d")) {
-            put(store, Family.CURRENT, key, key);
+            put(store, ColumnFamily.CURRENT, key, key);
         }
 
-        assertThat(keys(store, Family.CURRENT, "b", "d", false)).containsExactly("b", "c");
-        assertThat(keys(store, Family.CURRENT, "b", "d", true)).containsExactly("c", "b");
-        assertThat(keys(store, Family.CURRENT, "bb", "cc", false)).containsExactly("c");
-        assertThat(keys(store, Family.CURRENT, "bb", "cc", true)).containsExactly("c");
-        assertThat(keys(store, Family.CURRENT, "c", null, false)).containsExactly("c", "d");
-        assertThat(keys(store, Family.CURRENT, "c", null, true)).containsExactly("d", "c");
-        assertThat(keys(store, Family.CURRENT, "", null, true)).containsExactly("d", "c", "b", "a");
+        assertThat(keys(store, ColumnFamily.CURRENT, "b", "d", false)).containsExactly("b", "c");
+        assertThat(keys(store, ColumnFamily.CURRENT, "b", "d", true)).containsExactly("c", "b");
+        assertThat(keys(store, ColumnFamily.CURRENT, "bb", "cc", false)).containsExactly("c");
+        assertThat(keys(store, ColumnFamily.CURRENT, "bb", "cc", true)).containsExactly("c");
+        assertThat(keys(store, ColumnFamily.CURRENT, "c", null, false)).containsExactly("c", "d");
+        assertThat(keys(store, ColumnFamily.CURRENT, "c", null, true)).containsExactly("d", "c");
+        assertThat(keys(store, ColumnFamily.CURRENT, "", null, true))
+                .containsExactly("d", "c", "b", "a");
     }
 
     @Test
     void scan_ofAnEmptyRange_isEmpty() {
-        put(store, Family.CURRENT, "b", "1");
+        put(store, ColumnFamily.CURRENT, "b", "1");
 
         for (boolean descending : new boolean[] {false, true}) {
-            assertThat(keys(store, Family.CURRENT, "b", "b", descending)).isEmpty();
-            assertThat(keys(store, Family.CURRENT, "c", "a", descending)).isEmpty();
-            assertThat(keys(store, Family.CURRENT, "a", "b", descending)).isEmpty();
-            assertThat(keys(store, Family.CURRENT, "c", null, descending)).isEmpty();
-            assertThat(keys(store, Family.STAGE, "", null, descending)).isEmpty();
+            assertThat(keys(store, ColumnFamily.CURRENT, "b", "b", descending)).isEmpty();
+            assertThat(keys(store, ColumnFamily.CURRENT, "c", "a", descending)).isEmpty();
+            assertThat(keys(store, ColumnFamily.CURRENT, "a", "b", descending)).isEmpty();
+            assertThat(keys(store, ColumnFamily.CURRENT, "c", null, descending)).isEmpty();
+            assertThat(keys(store, ColumnFamily.STAGE, "", null, descending)).isEmpty();
         }
     }
 
     @Test
     void cursor_staysAtItsEnd() {
-        put(store, Family.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
 
-        try (var cursor = store.scan(Family.CURRENT, bytes("a"), null, false)) {
+        try (var cursor = store.scan(ColumnFamily.CURRENT, bytes("a"), null, false)) {
             assertThatThrownBy(cursor::key).isInstanceOf(IllegalStateException.class);
             assertThat(cursor.next()).isTrue();
             assertThat(cursor.next()).isFalse();
@@ -124,13 +125,13 @@ abstract class ByteStoreContract {
 
     @Test
     void cursor_seesTheStateInWhichItWasOpened() {
-        put(store, Family.CURRENT, "a", "1");
-        put(store, Family.CURRENT, "c", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "c", "1");
 
-        try (var cursor = store.scan(Family.CURRENT, bytes(""), null, false)) {
+        try (var cursor = store.scan(ColumnFamily.CURRENT, bytes(""), null, false)) {
             assertThat(cursor.next()).isTrue();
-            put(store, Family.CURRENT, "b", "2");
-            put(store, Family.CURRENT, "c", "2");
+            put(store, ColumnFamily.CURRENT, "b", "2");
+            put(store, ColumnFamily.CURRENT, "c", "2");
             assertThat(cursor.next()).isTrue();
 
             assertThat(cursor.key()).isEqualTo(bytes("c"));
@@ -141,51 +142,55 @@ abstract class ByteStoreContract {
     @Test
     void deleteRange_deletesExactlyItsRange() {
         for (var key : List.of("a", "b", "bb", "c")) {
-            put(store, Family.CURRENT, key, key);
-            put(store, Family.STAGE, key, key);
+            put(store, ColumnFamily.CURRENT, key, key);
+            put(store, ColumnFamily.STAGE, key, key);
         }
         try (var batch = store.newBatch()) {
-            batch.deleteRange(Family.CURRENT, bytes("b"), bytes("c"));
-            batch.deleteRange(Family.STAGE, bytes("a"), bytes("bb"));
-            batch.deleteRange(Family.STAGE, bytes("c"), bytes("a"));
-            batch.put(Family.STAGE, bytes("b"), bytes("again"));
+            batch.deleteRange(ColumnFamily.CURRENT, bytes("b"), bytes("c"));
+            batch.deleteRange(ColumnFamily.STAGE, bytes("a"), bytes("bb"));
+            batch.deleteRange(ColumnFamily.STAGE, bytes("c"), bytes("a"));
+            batch.put(ColumnFamily.STAGE, bytes("b"), bytes("again"));
             store.write(batch);
         }
 
-        assertThat(keys(store, Family.CURRENT, "", null, false)).containsExactly("a", "c");
-        assertThat(keys(store, Family.STAGE, "", null, false)).containsExactly("b", "bb", "c");
+        assertThat(keys(store, ColumnFamily.CURRENT, "", null, false)).containsExactly("a", "c");
+        assertThat(keys(store, ColumnFamily.STAGE, "", null, false))
+                .containsExactly("b", "bb", "c");
     }
 
     @Test
     void snapshot_isNotChangedByLaterWrites() {
-        put(store, Family.CURRENT, "a", "1");
-        put(store, Family.CURRENT, "b", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "b", "1");
 
         try (var snapshot = store.openSnapshot()) {
-            put(store, Family.CURRENT, "a", "2");
-            put(store, Family.CURRENT, "c", "2");
+            put(store, ColumnFamily.CURRENT, "a", "2");
+            put(store, ColumnFamily.CURRENT, "c", "2");
             try (var batch = store.newBatch()) {
-                batch.deleteRange(Family.CURRENT, bytes("b"), bytes("c"));
+                batch.deleteRange(ColumnFamily.CURRENT, bytes("b"), bytes("c"));
                 store.write(batch);
             }
             store.flush();
 
-            assertThat(snapshot.get(Family.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
-            assertThat(snapshot.get(Family.CURRENT, bytes("c"))).isNull();
-            assertThat(keys(snapshot, Family.CURRENT, "", null, false)).containsExactly("a", "b");
-            assertThat(keys(snapshot, Family.CURRENT, "a", "c", true)).containsExactly("b", "a");
-            assertThat(keys(store, Family.CURRENT, "", null, false)).containsExactly("a", "c");
+            assertThat(snapshot.get(ColumnFamily.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
+            assertThat(snapshot.get(ColumnFamily.CURRENT, bytes("c"))).isNull();
+            assertThat(keys(snapshot, ColumnFamily.CURRENT, "", null, false))
+                    .containsExactly("a", "b");
+            assertThat(keys(snapshot, ColumnFamily.CURRENT, "a", "c", true))
+                    .containsExactly("b", "a");
+            assertThat(keys(store, ColumnFamily.CURRENT, "", null, false))
+                    .containsExactly("a", "c");
         }
     }
 
     @Test
     void snapshotAndCursor_outliveTheStore() {
-        put(store, Family.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
         var snapshot = store.openSnapshot();
-        var cursor = snapshot.scan(Family.CURRENT, bytes(""), bytes("z"), false);
+        var cursor = snapshot.scan(ColumnFamily.CURRENT, bytes(""), bytes("z"), false);
         store.close();
 
-        assertThat(snapshot.get(Family.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
+        assertThat(snapshot.get(ColumnFamily.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
         snapshot.close();
         assertThat(cursor.next()).isTrue();
         assertThat(cursor.value()).isEqualTo(bytes("1"));
@@ -195,26 +200,26 @@ abstract class ByteStoreContract {
     @Test
     void batch_isWrittenOnlyByWrite_inItsOrder_andIsReusable() {
         try (var batch = store.newBatch()) {
-            batch.put(Family.CURRENT, bytes("a"), bytes("1"));
-            batch.delete(Family.CURRENT, bytes("a"));
-            batch.put(Family.CURRENT, bytes("b"), bytes("1"));
-            batch.put(Family.CURRENT, bytes("b"), bytes("2"));
-            assertThat(keys(store, Family.CURRENT, "", null, false)).isEmpty();
+            batch.put(ColumnFamily.CURRENT, bytes("a"), bytes("1"));
+            batch.delete(ColumnFamily.CURRENT, bytes("a"));
+            batch.put(ColumnFamily.CURRENT, bytes("b"), bytes("1"));
+            batch.put(ColumnFamily.CURRENT, bytes("b"), bytes("2"));
+            assertThat(keys(store, ColumnFamily.CURRENT, "", null, false)).isEmpty();
             assertThat(batch.count()).isEqualTo(4);
             assertThat(batch.bytes()).isPositive();
             store.write(batch);
-            assertThat(keys(store, Family.CURRENT, "", null, false)).containsExactly("b");
-            assertThat(store.get(Family.CURRENT, bytes("b"))).isEqualTo(bytes("2"));
+            assertThat(keys(store, ColumnFamily.CURRENT, "", null, false)).containsExactly("b");
+            assertThat(store.get(ColumnFamily.CURRENT, bytes("b"))).isEqualTo(bytes("2"));
 
             batch.clear();
             assertThat(batch.count()).isZero();
             store.write(batch);
-            batch.put(Family.META, bytes("c"), bytes("3"));
+            batch.put(ColumnFamily.META, bytes("c"), bytes("3"));
             store.write(batch);
         }
 
-        assertThat(keys(store, Family.CURRENT, "", null, false)).containsExactly("b");
-        assertThat(keys(store, Family.META, "", null, false)).containsExactly("c");
+        assertThat(keys(store, ColumnFamily.CURRENT, "", null, false)).containsExactly("b");
+        assertThat(keys(store, ColumnFamily.META, "", null, false)).containsExactly("c");
     }
 
     @Test
@@ -222,16 +227,16 @@ abstract class ByteStoreContract {
         var key = bytes("a");
         var value = bytes("1");
         try (var batch = store.newBatch()) {
-            batch.put(Family.CURRENT, key, value);
+            batch.put(ColumnFamily.CURRENT, key, value);
             key[0] = 'x';
             value[0] = 'x';
             store.write(batch);
         }
 
-        var read = store.get(Family.CURRENT, bytes("a"));
+        var read = store.get(ColumnFamily.CURRENT, bytes("a"));
         assertThat(read).isEqualTo(bytes("1"));
         Arrays.fill(read, (byte) 0);
-        assertThat(store.get(Family.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
+        assertThat(store.get(ColumnFamily.CURRENT, bytes("a"))).isEqualTo(bytes("1"));
     }
 
     @Test
@@ -239,58 +244,58 @@ abstract class ByteStoreContract {
         var large = new byte[2 << 20];
         new SplittableRandom(1).nextBytes(large);
         try (var batch = store.newBatch()) {
-            batch.put(Family.CURRENT, bytes("empty"), new byte[0]);
-            batch.put(Family.ENDED, bytes("large"), large);
-            batch.put(Family.ENDED, large, bytes("large key"));
+            batch.put(ColumnFamily.CURRENT, bytes("empty"), new byte[0]);
+            batch.put(ColumnFamily.ENDED, bytes("large"), large);
+            batch.put(ColumnFamily.ENDED, large, bytes("large key"));
             store.write(batch);
         }
         store.flush();
 
-        assertThat(store.get(Family.CURRENT, bytes("empty"))).isEmpty();
-        assertThat(store.get(Family.ENDED, bytes("large"))).isEqualTo(large);
-        assertThat(store.get(Family.ENDED, large)).isEqualTo(bytes("large key"));
+        assertThat(store.get(ColumnFamily.CURRENT, bytes("empty"))).isEmpty();
+        assertThat(store.get(ColumnFamily.ENDED, bytes("large"))).isEqualTo(large);
+        assertThat(store.get(ColumnFamily.ENDED, large)).isEqualTo(bytes("large key"));
     }
 
     @Test
     void crash_losesWhatWasNotFlushed_inAllFamilies() throws IOException {
         try (var batch = store.newBatch()) {
-            batch.put(Family.CURRENT, bytes("a"), bytes("1"));
-            batch.put(Family.META, bytes("a"), bytes("1"));
+            batch.put(ColumnFamily.CURRENT, bytes("a"), bytes("1"));
+            batch.put(ColumnFamily.META, bytes("a"), bytes("1"));
             store.write(batch);
         }
         store.flush();
-        put(store, Family.CURRENT, "b", "2");
-        put(store, Family.META, "a", "2");
+        put(store, ColumnFamily.CURRENT, "b", "2");
+        put(store, ColumnFamily.META, "a", "2");
 
         try (var left = crash()) {
-            assertThat(keys(left, Family.CURRENT, "", null, false)).containsExactly("a");
-            assertThat(left.get(Family.META, bytes("a"))).isEqualTo(bytes("1"));
+            assertThat(keys(left, ColumnFamily.CURRENT, "", null, false)).containsExactly("a");
+            assertThat(left.get(ColumnFamily.META, bytes("a"))).isEqualTo(bytes("1"));
         }
     }
 
     @Test
     void close_makesEverythingDurable() throws IOException {
-        put(store, Family.CURRENT, "a", "1");
-        put(store, Family.STAGE, "b", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
+        put(store, ColumnFamily.STAGE, "b", "1");
         store.close();
 
         try (var left = crash()) {
-            assertThat(keys(left, Family.CURRENT, "", null, false)).containsExactly("a");
-            assertThat(keys(left, Family.STAGE, "", null, false)).containsExactly("b");
+            assertThat(keys(left, ColumnFamily.CURRENT, "", null, false)).containsExactly("a");
+            assertThat(keys(left, ColumnFamily.STAGE, "", null, false)).containsExactly("b");
         }
     }
 
     @Test
     void checkpoint_holdsWhatWasNotFlushed_andNothingLater() {
-        put(store, Family.CURRENT, "a", "1");
-        put(store, Family.META, "b", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
+        put(store, ColumnFamily.META, "b", "1");
         var image = directory.resolve("image");
         store.checkpoint(image);
-        put(store, Family.CURRENT, "c", "2");
+        put(store, ColumnFamily.CURRENT, "c", "2");
 
         try (var opened = openCheckpoint(image)) {
-            assertThat(keys(opened, Family.CURRENT, "", null, false)).containsExactly("a");
-            assertThat(keys(opened, Family.META, "", null, false)).containsExactly("b");
+            assertThat(keys(opened, ColumnFamily.CURRENT, "", null, false)).containsExactly("a");
+            assertThat(keys(opened, ColumnFamily.META, "", null, false)).containsExactly("b");
         }
     }
 
@@ -302,29 +307,29 @@ abstract class ByteStoreContract {
                 .isInstanceOf(StorageFailure.class)
                 .hasMessageContaining(image.toString());
         assertThat(image).isEmptyDirectory();
-        put(store, Family.CURRENT, "a", "still takes writes");
+        put(store, ColumnFamily.CURRENT, "a", "still takes writes");
     }
 
     @Test
     void useAfterClose_throws() {
         var snapshot = store.openSnapshot();
-        var cursor = store.scan(Family.CURRENT, bytes(""), null, false);
+        var cursor = store.scan(ColumnFamily.CURRENT, bytes(""), null, false);
         var batch = store.newBatch();
         snapshot.close();
         cursor.close();
         batch.close();
 
-        assertClosed(() -> snapshot.get(Family.CURRENT, bytes("a")));
-        assertClosed(() -> snapshot.scan(Family.CURRENT, bytes("a"), null, false));
+        assertClosed(() -> snapshot.get(ColumnFamily.CURRENT, bytes("a")));
+        assertClosed(() -> snapshot.scan(ColumnFamily.CURRENT, bytes("a"), null, false));
         assertClosed(cursor::next);
         assertClosed(cursor::key);
-        assertClosed(() -> batch.put(Family.CURRENT, bytes("a"), bytes("1")));
+        assertClosed(() -> batch.put(ColumnFamily.CURRENT, bytes("a"), bytes("1")));
         assertClosed(() -> store.write(batch));
 
         var openBatch = store.newBatch();
         store.close();
-        assertClosed(() -> store.get(Family.CURRENT, bytes("a")));
-        assertClosed(() -> store.scan(Family.CURRENT, bytes("a"), null, false));
+        assertClosed(() -> store.get(ColumnFamily.CURRENT, bytes("a")));
+        assertClosed(() -> store.scan(ColumnFamily.CURRENT, bytes("a"), null, false));
         assertClosed(store::openSnapshot);
         assertClosed(() -> store.write(openBatch));
         assertClosed(store::flush);
@@ -340,7 +345,7 @@ abstract class ByteStoreContract {
     @Test
     void readers_endWithAnException_whenTheStoreIsClosedUnderThem() throws Exception {
         for (int i = 0; i < 1000; i++) {
-            put(store, Family.CURRENT, "key" + i, "value" + i);
+            put(store, ColumnFamily.CURRENT, "key" + i, "value" + i);
         }
         var allRead = new CountDownLatch(4);
         try (var threads = Executors.newFixedThreadPool(4)) {
@@ -386,12 +391,12 @@ abstract class ByteStoreContract {
             }
         }
         snapshots.forEach((snapshot, then) -> {
-            assertThat(Bytes.entries(snapshot, Family.CURRENT)).isEqualTo(then);
+            assertThat(Bytes.entries(snapshot, ColumnFamily.CURRENT)).isEqualTo(then);
             snapshot.close();
         });
         store.flush();
         try (var left = crash()) {
-            assertThat(Bytes.entries(left, Family.CURRENT)).isEqualTo(model);
+            assertThat(Bytes.entries(left, ColumnFamily.CURRENT)).isEqualTo(model);
         }
         store.verify();
     }
@@ -403,16 +408,16 @@ abstract class ByteStoreContract {
                 int kind = random.nextInt(12);
                 if (kind == 0) {
                     var to = Bytes.randomKey(random);
-                    batch.deleteRange(Family.CURRENT, bytes(key), bytes(to));
+                    batch.deleteRange(ColumnFamily.CURRENT, bytes(key), bytes(to));
                     if (key.compareTo(to) < 0) {
                         model.subMap(key, to).clear();
                     }
                 } else if (kind < 4) {
-                    batch.delete(Family.CURRENT, bytes(key));
+                    batch.delete(ColumnFamily.CURRENT, bytes(key));
                     model.remove(key);
                 } else {
                     var value = "v" + random.nextInt(1000);
-                    batch.put(Family.CURRENT, bytes(key), bytes(value));
+                    batch.put(ColumnFamily.CURRENT, bytes(key), bytes(value));
                     model.put(key, value);
                 }
             }
@@ -428,9 +433,9 @@ abstract class ByteStoreContract {
             range = from.compareTo(to) < 0 ? model.subMap(from, true, to, false) : new TreeMap<>();
         }
 
-        assertThat(keys(store, Family.CURRENT, from, to, false))
+        assertThat(keys(store, ColumnFamily.CURRENT, from, to, false))
                 .containsExactlyElementsOf(range.keySet());
-        assertThat(keys(store, Family.CURRENT, from, to, true))
+        assertThat(keys(store, ColumnFamily.CURRENT, from, to, true))
                 .containsExactlyElementsOf(range.descendingKeySet());
     }
 
@@ -439,9 +444,9 @@ abstract class ByteStoreContract {
         for (int i = 0; ; i++) {
             try (var snapshot = store.openSnapshot()) {
                 var key = bytes("key" + random.nextInt(1000));
-                assertThat(store.get(Family.CURRENT, key)).isNotNull();
-                assertThat(snapshot.get(Family.CURRENT, key)).isNotNull();
-                try (var cursor = store.scan(Family.CURRENT, key, null, false)) {
+                assertThat(store.get(ColumnFamily.CURRENT, key)).isNotNull();
+                assertThat(snapshot.get(ColumnFamily.CURRENT, key)).isNotNull();
+                try (var cursor = store.scan(ColumnFamily.CURRENT, key, null, false)) {
                     assertThat(cursor.next()).isTrue();
                 }
             } catch (IllegalStateException e) {

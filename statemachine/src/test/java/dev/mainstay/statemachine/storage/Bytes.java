@@ -18,7 +18,7 @@ final class Bytes {
         return text.getBytes(UTF_8);
     }
 
-    static void put(ByteStore store, Family family, String key, String value) {
+    static void put(ByteStore store, ColumnFamily family, String key, String value) {
         try (var batch = store.newBatch()) {
             batch.put(family, bytes(key), bytes(value));
             store.write(batch);
@@ -27,7 +27,7 @@ final class Bytes {
 
     static List<String> keys(
             ByteReader reader,
-            Family family,
+            ColumnFamily family,
             String from,
             @Nullable String to,
             boolean descending) {
@@ -41,7 +41,7 @@ final class Bytes {
         return keys;
     }
 
-    static Map<String, String> entries(ByteReader reader, Family family) {
+    static Map<String, String> entries(ByteReader reader, ColumnFamily family) {
         var entries = new TreeMap<String, String>();
         try (var cursor = reader.scan(family, new byte[0], null, false)) {
             while (cursor.next()) {

@@ -34,7 +34,7 @@ final class CrashWriter {
     }
 
     static int last(ByteReader store) {
-        var last = Bytes.entries(store, Family.META).get("last");
+        var last = Bytes.entries(store, ColumnFamily.META).get("last");
         return last == null ? 0 : Integer.parseInt(last);
     }
 
@@ -44,10 +44,13 @@ final class CrashWriter {
 
     private static void write(ByteStore store, int n, byte[] value) {
         try (var batch = store.newBatch()) {
-            batch.put(Family.META, bytes("last"), bytes(Integer.toString(n)));
-            for (var family : new Family[] {Family.CURRENT, Family.CHANGES, Family.OUTCOME}) {
+            batch.put(ColumnFamily.META, bytes("last"), bytes(Integer.toString(n)));
+            for (var family :
+                    new ColumnFamily[] {
+                        ColumnFamily.CURRENT, ColumnFamily.CHANGES, ColumnFamily.OUTCOME
+                    }) {
                 batch.put(family, bytes(key(n)), value);
-                if (n > KEPT && family == Family.CHANGES) {
+                if (n > KEPT && family == ColumnFamily.CHANGES) {
                     batch.deleteRange(family, bytes(key(n - KEPT)), bytes(key(n - KEPT + 1)));
                 } else if (n > KEPT) {
                     batch.delete(family, bytes(key(n - KEPT)));

@@ -105,12 +105,13 @@ public final class FaultyStore implements ByteStore {
     }
 
     @Override
-    public byte @Nullable [] get(Family family, byte[] key) {
+    public byte @Nullable [] get(ColumnFamily family, byte[] key) {
         return inner.get(family, key);
     }
 
     @Override
-    public ByteCursor scan(Family family, byte[] from, byte @Nullable [] to, boolean descending) {
+    public ByteCursor scan(
+            ColumnFamily family, byte[] from, byte @Nullable [] to, boolean descending) {
         return inner.scan(family, from, to, descending);
     }
 

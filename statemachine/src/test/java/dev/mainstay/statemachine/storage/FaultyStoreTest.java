@@ -28,12 +28,12 @@ final class FaultyStoreTest {
     @Test
     void brokenStore_refusesWrites_andStillReads() {
         var store = FaultyStore.over(new MemoryByteStore()).failAt(2);
-        put(store, Family.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
 
-        assertThatThrownBy(() -> put(store, Family.CURRENT, "b", "1"))
+        assertThatThrownBy(() -> put(store, ColumnFamily.CURRENT, "b", "1"))
                 .isInstanceOf(StorageFailure.class);
         assertThatThrownBy(store::flush).isInstanceOf(StorageFailure.class);
-        assertThat(keys(store, Family.CURRENT, "", null, false)).containsExactly("a");
+        assertThat(keys(store, ColumnFamily.CURRENT, "", null, false)).containsExactly("a");
         assertThat(store.isBroken()).isTrue();
         assertThat(store.writes()).isEqualTo(2);
         assertThat(store.flushes()).isEqualTo(1);
@@ -42,14 +42,14 @@ final class FaultyStoreTest {
     private static String leftBy(FaultyStore store) {
         assertThatThrownBy(() -> work(store)).isInstanceOf(StorageFailure.class);
         store.close();
-        return String.join("", keys(store.crash(), Family.CURRENT, "", null, false));
+        return String.join("", keys(store.crash(), ColumnFamily.CURRENT, "", null, false));
     }
 
     private static void work(ByteStore store) {
-        put(store, Family.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
         store.flush();
-        put(store, Family.CURRENT, "b", "1");
+        put(store, ColumnFamily.CURRENT, "b", "1");
         store.flush();
-        put(store, Family.CURRENT, "c", "1");
+        put(store, ColumnFamily.CURRENT, "c", "1");
     }
 }

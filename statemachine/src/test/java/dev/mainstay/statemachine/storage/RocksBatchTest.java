@@ -17,7 +17,7 @@ import org.rocksdb.WriteBatch;
 /// Our batch must have the very bytes of RocksDB's own, whatever its version.
 final class RocksBatchTest {
 
-    private static final List<Family> FAMILIES = List.of(Family.values());
+    private static final List<ColumnFamily> FAMILIES = List.of(ColumnFamily.values());
 
     @TempDir Path directory;
 
@@ -45,7 +45,7 @@ final class RocksBatchTest {
 
     @Test
     void everyRecord_inEveryFamily_isTheSame() throws RocksDBException {
-        for (var family : Family.values()) {
+        for (var family : ColumnFamily.values()) {
             putBoth(family, bytes("key"), bytes("value"));
             deleteBoth(family, bytes("key"));
             deleteRangeBoth(family, bytes("a"), bytes("b"));
@@ -59,8 +59,8 @@ final class RocksBatchTest {
     @Test
     void lengthsAroundEachStepOfAVarint_areTheSame() throws RocksDBException {
         for (int length : new int[] {0, 1, 127, 128, 16_383, 16_384, 2_097_151, 2_097_152}) {
-            putBoth(Family.CURRENT, new byte[length], bytes("v"));
-            putBoth(Family.META, bytes("k"), new byte[length]);
+            putBoth(ColumnFamily.CURRENT, new byte[length], bytes("v"));
+            putBoth(ColumnFamily.META, bytes("k"), new byte[length]);
         }
 
         assertThat(ours.serialized()).isEqualTo(theirs.data());
@@ -89,8 +89,8 @@ final class RocksBatchTest {
 
     @Test
     void serialized_isUnderstoodByRocksDb() throws RocksDBException {
-        ours.put(Family.CURRENT, bytes("a"), bytes("1"));
-        ours.put(Family.META, bytes("b"), bytes("2"));
+        ours.put(ColumnFamily.CURRENT, bytes("a"), bytes("1"));
+        ours.put(ColumnFamily.META, bytes("b"), bytes("2"));
 
         try (var read = new WriteBatch(ours.serialized())) {
             assertThat(read.count()).isEqualTo(2);
@@ -99,22 +99,23 @@ final class RocksBatchTest {
         }
     }
 
-    private void putBoth(Family family, byte[] key, byte[] value) throws RocksDBException {
+    private void putBoth(ColumnFamily family, byte[] key, byte[] value) throws RocksDBException {
         ours.put(family, key, value);
         theirs.put(handle(family), key, value);
     }
 
-    private void deleteBoth(Family family, byte[] key) throws RocksDBException {
+    private void deleteBoth(ColumnFamily family, byte[] key) throws RocksDBException {
         ours.delete(family, key);
         theirs.delete(handle(family), key);
     }
 
-    private void deleteRangeBoth(Family family, byte[] from, byte[] to) throws RocksDBException {
+    private void deleteRangeBoth(ColumnFamily family, byte[] from, byte[] to)
+            throws RocksDBException {
         ours.deleteRange(family, from, to);
         theirs.deleteRange(handle(family), from, to);
     }
 
-    private ColumnFamilyHandle handle(Family family) {
+    private ColumnFamilyHandle handle(ColumnFamily family) {
         return database.handle(family);
     }
 }

@@ -67,25 +67,25 @@ final class RocksByteStoreTest extends ByteStoreContract {
         // Of what is still in memory it takes samples.
         store.flush();
 
-        assertThat(store.sizeOf(Family.CURRENT, bytes("key"), bytes("kez")))
+        assertThat(store.sizeOf(ColumnFamily.CURRENT, bytes("key"), bytes("kez")))
                 .isBetween(50_000L, 500_000L);
-        assertThat(store.sizeOf(Family.CURRENT, bytes("l"), bytes("m"))).isZero();
+        assertThat(store.sizeOf(ColumnFamily.CURRENT, bytes("l"), bytes("m"))).isZero();
     }
 
     @Test
     void peek_doesNotReadFromDisk() {
-        put(store, Family.CURRENT, "a", "1");
-        put(store, Family.CURRENT, "b", "2");
+        put(store, ColumnFamily.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "b", "2");
         assertThat(peeked("a")).isEqualTo("1");
         store.close();
         store = open();
 
-        assertThat(store.peek(Family.CURRENT, bytes("a"))).isNull();
+        assertThat(store.peek(ColumnFamily.CURRENT, bytes("a"))).isNull();
         try (var snapshot = store.openSnapshot()) {
-            assertThat(snapshot.peek(Family.CURRENT, bytes("a"))).isNull();
+            assertThat(snapshot.peek(ColumnFamily.CURRENT, bytes("a"))).isNull();
         }
         var keys = List.of(bytes("a"), bytes("b"), bytes("missing"));
-        store.readAhead(Family.CURRENT, keys, List.of());
+        store.readAhead(ColumnFamily.CURRENT, keys, List.of());
 
         assertThat(peeked("a")).isEqualTo("1");
         assertThat(peeked("b")).isEqualTo("2");
@@ -94,20 +94,20 @@ final class RocksByteStoreTest extends ByteStoreContract {
 
     @Test
     void whatWasReadAhead_isInMemory() {
-        put(store, Family.CURRENT, "a", "1");
-        put(store, Family.CURRENT, "b", "2");
+        put(store, ColumnFamily.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "b", "2");
         var span = new ByteReader.Span(bytes("a"), bytes("c"));
-        assertThat(store.peekKeys(Family.CURRENT, span, 100)).hasSize(2);
-        assertThat(store.peekKeys(Family.CURRENT, span, 1)).hasSize(1);
+        assertThat(store.peekKeys(ColumnFamily.CURRENT, span, 100)).hasSize(2);
+        assertThat(store.peekKeys(ColumnFamily.CURRENT, span, 1)).hasSize(1);
         store.close();
         store = open();
-        assertThat(store.peekKeys(Family.CURRENT, span, 100)).isNull();
-        store.readAhead(Family.CURRENT, span);
-        assertThat(store.peekKeys(Family.CURRENT, span, 100)).hasSize(2);
+        assertThat(store.peekKeys(ColumnFamily.CURRENT, span, 100)).isNull();
+        store.readAhead(ColumnFamily.CURRENT, span);
+        assertThat(store.peekKeys(ColumnFamily.CURRENT, span, 100)).hasSize(2);
         assertThat(peeked("b")).isEqualTo("2");
         store.close();
         store = open();
-        store.readAhead(Family.CURRENT, List.of(), List.of(span));
+        store.readAhead(ColumnFamily.CURRENT, List.of(), List.of(span));
         assertThat(peeked("b")).isEqualTo("2");
     }
 
@@ -119,7 +119,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         store = open();
         long before = cacheBytes();
 
-        assertThat(store.count(Family.CURRENT, bytes(""), null)).isEqualTo(6_000);
+        assertThat(store.count(ColumnFamily.CURRENT, bytes(""), null)).isEqualTo(6_000);
 
         assertThat(cacheBytes() - before).isLessThan(500_000);
     }
@@ -129,7 +129,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
     }
 
     private @Nullable String peeked(String key) {
-        var found = Objects.requireNonNull(store.peek(Family.CURRENT, bytes(key)));
+        var found = Objects.requireNonNull(store.peek(ColumnFamily.CURRENT, bytes(key)));
         return found.value() == null ? null : new String(found.value(), StandardCharsets.UTF_8);
     }
 
@@ -150,15 +150,16 @@ final class RocksByteStoreTest extends ByteStoreContract {
 
     @Test
     void openReadOnly_readsACheckpointWithoutTouchingIt() throws IOException {
-        put(store, Family.META, "position", "7");
+        put(store, ColumnFamily.META, "position", "7");
         var image = directory.resolve("image");
         store.checkpoint(image);
         var before = files(image, "");
 
         try (var opened = RocksByteStore.openReadOnly(image, SMALL);
                 var snapshot = opened.openSnapshot()) {
-            assertThat(opened.get(Family.META, bytes("position"))).isEqualTo(bytes("7"));
-            assertThat(keys(snapshot, Family.META, "", null, false)).containsExactly("position");
+            assertThat(opened.get(ColumnFamily.META, bytes("position"))).isEqualTo(bytes("7"));
+            assertThat(keys(snapshot, ColumnFamily.META, "", null, false))
+                    .containsExactly("position");
             opened.verify();
             try (var batch = opened.newBatch()) {
                 assertThatThrownBy(() -> opened.write(batch))
@@ -202,7 +203,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
 
     @Test
     void open_fails_whenAFileIsMissing() throws IOException {
-        put(store, Family.CURRENT, "a", "1");
+        put(store, ColumnFamily.CURRENT, "a", "1");
         store.close();
         Files.delete(files(directory.resolve("db"), ".sst").getFirst());
 
@@ -219,7 +220,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         Files.write(file, content);
         store = open();
 
-        assertThatThrownBy(() -> keys(store, Family.CURRENT, "", null, false))
+        assertThatThrownBy(() -> keys(store, ColumnFamily.CURRENT, "", null, false))
                 .isInstanceOf(StorageFailure.class)
                 .hasMessageContaining("CURRENT");
         assertThatThrownBy(store::verify)
@@ -236,23 +237,23 @@ final class RocksByteStoreTest extends ByteStoreContract {
         Await.until(() -> gauge("running_flushes") == 0);
 
         try (var left = crash()) {
-            assertThat(keys(left, Family.CURRENT, "", null, false)).hasSize(10);
+            assertThat(keys(left, ColumnFamily.CURRENT, "", null, false)).hasSize(10);
         }
     }
 
     @Test
     void startFlush_mayComeFasterThanFlushesAreDone() throws IOException {
         for (int i = 0; i < 100; i++) {
-            for (var family : Family.values()) {
+            for (var family : ColumnFamily.values()) {
                 put(store, family, "key" + i, "value");
             }
             store.startFlush();
         }
-        put(store, Family.CURRENT, "last", "value");
+        put(store, ColumnFamily.CURRENT, "last", "value");
         store.flush();
 
         try (var left = crash()) {
-            assertThat(keys(left, Family.CURRENT, "", null, false)).hasSize(101);
+            assertThat(keys(left, ColumnFamily.CURRENT, "", null, false)).hasSize(101);
         }
     }
 
@@ -261,7 +262,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
     void aFlush_isOverWhenAllIsOnDisk_alsoIfAnotherWasRunning() {
         for (int i = 0; i < 20; i++) {
             try (var batch = store.newBatch()) {
-                for (var family : Family.values()) {
+                for (var family : ColumnFamily.values()) {
                     for (int key = 0; key < 100; key++) {
                         batch.put(family, bytes("key" + key), new byte[500]);
                     }
@@ -269,7 +270,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
                 store.write(batch);
             }
             store.startFlush();
-            put(store, Family.CURRENT, "last", "value" + i);
+            put(store, ColumnFamily.CURRENT, "last", "value" + i);
 
             store.flush();
 
@@ -281,9 +282,9 @@ final class RocksByteStoreTest extends ByteStoreContract {
     void flushesByThemselves_keepFamiliesTogether() throws IOException {
         for (int i = 0; i < 3000; i++) {
             try (var batch = store.newBatch()) {
-                batch.put(Family.CURRENT, bytes("key" + i), new byte[2000]);
-                batch.put(Family.META, bytes("last"), bytes("" + (i + 1)));
-                batch.put(Family.CHANGES, bytes("key" + i), bytes(""));
+                batch.put(ColumnFamily.CURRENT, bytes("key" + i), new byte[2000]);
+                batch.put(ColumnFamily.META, bytes("last"), bytes("" + (i + 1)));
+                batch.put(ColumnFamily.CHANGES, bytes("key" + i), bytes(""));
                 store.write(batch);
             }
         }
@@ -292,8 +293,8 @@ final class RocksByteStoreTest extends ByteStoreContract {
         try (var left = crash()) {
             int count = CrashWriter.last(left);
             assertThat(count).isPositive();
-            assertThat(keys(left, Family.CURRENT, "", null, false)).hasSize(count);
-            assertThat(keys(left, Family.CHANGES, "", null, false)).hasSize(count);
+            assertThat(keys(left, ColumnFamily.CURRENT, "", null, false)).hasSize(count);
+            assertThat(keys(left, ColumnFamily.CHANGES, "", null, false)).hasSize(count);
         }
     }
 
@@ -302,7 +303,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         for (int i = 0; i < 20; i++) {
             fillWithNoise(store, 10);
             var snapshot = store.openSnapshot();
-            var cursor = snapshot.scan(Family.CURRENT, bytes(""), null, false);
+            var cursor = snapshot.scan(ColumnFamily.CURRENT, bytes(""), null, false);
             assertThat(cursor.next()).isTrue();
             store.close();
             snapshot.close();
@@ -355,7 +356,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
         store.spaceIsShort(true);
         try (var batch = store.newBatch()) {
             for (int i = 0; i < 2_000; i++) {
-                batch.delete(Family.CURRENT, bytes("key" + i));
+                batch.delete(ColumnFamily.CURRENT, bytes("key" + i));
             }
             store.write(batch);
         }
@@ -379,7 +380,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
 
         Await.until(() -> gauge("merges_without_room") > 0);
         assertThat(gauge("bytes_on_disk")).isGreaterThan(4_000_000);
-        put(store, Family.CURRENT, "more", "written");
+        put(store, ColumnFamily.CURRENT, "more", "written");
         store.flush();
 
         store.roomToMerge(10_000_000);
@@ -402,7 +403,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
             for (int i = 0; i < count; i++) {
                 var value = new byte[1000];
                 random.nextBytes(value);
-                batch.put(Family.CURRENT, bytes("key" + i), value);
+                batch.put(ColumnFamily.CURRENT, bytes("key" + i), value);
             }
             store.write(batch);
         }
@@ -410,7 +411,7 @@ final class RocksByteStoreTest extends ByteStoreContract {
 
     private static void getAll(ByteReader reader, int count) {
         for (int i = 0; i < count; i++) {
-            assertThat(reader.get(Family.CURRENT, bytes("key" + i))).isNotNull();
+            assertThat(reader.get(ColumnFamily.CURRENT, bytes("key" + i))).isNotNull();
         }
     }
 }

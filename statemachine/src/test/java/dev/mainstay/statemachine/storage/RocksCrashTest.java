@@ -35,7 +35,10 @@ final class RocksCrashTest {
     private static void assertPrefix(ByteStore store, int last) {
         int first = Math.max(1, last - CrashWriter.KEPT + 1);
         var expected = IntStream.rangeClosed(first, last).mapToObj(CrashWriter::key).toList();
-        for (var family : new Family[] {Family.CURRENT, Family.CHANGES, Family.OUTCOME}) {
+        for (var family :
+                new ColumnFamily[] {
+                    ColumnFamily.CURRENT, ColumnFamily.CHANGES, ColumnFamily.OUTCOME
+                }) {
             assertThat(Bytes.keys(store, family, "", null, false))
                     .as("%s up to %d", family, last)
                     .isEqualTo(expected);

@@ -63,7 +63,7 @@ final class StorageTiming {
     private void fill(ByteStore store) {
         try (var batch = store.newBatch()) {
             for (int i = 0; i < KEYS; i++) {
-                batch.put(Family.CURRENT, key("key", i), value);
+                batch.put(ColumnFamily.CURRENT, key("key", i), value);
                 if (batch.count() == 1000) {
                     store.write(batch);
                     batch.clear();
@@ -74,7 +74,7 @@ final class StorageTiming {
 
     private void gets(ByteStore store, int n, String prefix) {
         for (int i = 0; i < n; i++) {
-            if (store.get(Family.CURRENT, key(prefix, random.nextInt(KEYS)))
+            if (store.get(ColumnFamily.CURRENT, key(prefix, random.nextInt(KEYS)))
                     != null
                     != prefix.equals("key")) {
                 throw new AssertionError(prefix + " " + i);
@@ -87,7 +87,10 @@ final class StorageTiming {
             int from = random.nextInt(KEYS - length);
             try (var cursor =
                     store.scan(
-                            Family.CURRENT, key("key", from), key("key", from + length), false)) {
+                            ColumnFamily.CURRENT,
+                            key("key", from),
+                            key("key", from + length),
+                            false)) {
                 int seen = 0;
                 while (cursor.next()) {
                     seen += cursor.key().length + cursor.value().length > 0 ? 1 : 0;
@@ -162,12 +165,12 @@ final class StorageTiming {
         return key("key", i % 4 < 2 ? random.nextInt(KEYS) : sequence++);
     }
 
-    private static Family family(int i) {
+    private static ColumnFamily family(int i) {
         return switch (i % 4) {
-            case 0 -> Family.CURRENT;
-            case 1 -> Family.ENDED;
-            case 2 -> Family.CHANGES;
-            default -> Family.OUTCOME;
+            case 0 -> ColumnFamily.CURRENT;
+            case 1 -> ColumnFamily.ENDED;
+            case 2 -> ColumnFamily.CHANGES;
+            default -> ColumnFamily.OUTCOME;
         };
     }
 

@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.cluster.arena;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.link.NamespaceWiring;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +62,7 @@ public record Capabilities(List<Row> rows) {
 
     private static Optional<String> timeNamespaces() {
         try {
-            var ran = Command.run(List.of("unshare", "--time", "--fork", "true"), TRY);
+            var ran = ExternalCommand.run(List.of("unshare", "--time", "--fork", "true"), TRY);
             return ran.succeeded() ? Optional.empty() : Optional.of(ran.err().strip());
         } catch (IOException e) {
             return Optional.of("there is no command 'unshare'");

@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.cluster.arena;
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Directories;
 import dev.mainstay.jepsen.cluster.NodeProcess;
-import dev.mainstay.jepsen.cluster.Standing;
+import dev.mainstay.jepsen.cluster.NodeStatus;
 import dev.mainstay.jepsen.cluster.link.NamespaceWiring;
 import dev.mainstay.jepsen.cluster.link.RelayWiring;
 import dev.mainstay.jepsen.cluster.link.Wiring;
@@ -32,10 +32,10 @@ public final class LocalArena implements Arena {
     private static final Duration LOOK_EVERY = Duration.ofMillis(50);
 
     private final Path home;
-    private final LeftOvers leftOvers;
-    private final Watchdog watchdog;
+    private final RunResources leftOvers;
+    private final CleanupProcess watchdog;
     private final Wiring wiring;
-    private final List<Place> places;
+    private final List<NodeHome> places;
     private final Thread onExit = new Thread(this::closeAtExit, "arena-clean-up");
     private Optional<Disks> disks = Optional.empty();
     private Optional<Clocks> clocks = Optional.empty();
@@ -43,7 +43,11 @@ public final class LocalArena implements Arena {
     private boolean hasEnded;
 
     private LocalArena(
-            Path home, LeftOvers leftOvers, Watchdog watchdog, Wiring wiring, List<Place> places) {
+            Path home,
+            RunResources leftOvers,
+            CleanupProcess watchdog,
+            Wiring wiring,
+            List<NodeHome> places) {
         this.home = home;
         this.leftOvers = leftOvers;
         this.watchdog = watchdog;
@@ -56,10 +60,10 @@ public final class LocalArena implements Arena {
     }
 
     static LocalArena start(ArenaBuilder plan) throws IOException, InterruptedException {
-        var _ = LeftOvers.sweep();
+        var _ = RunResources.sweep();
         plan.launch().prepare();
         var run = newRun();
-        var leftOvers = LeftOvers.of(run);
+        var leftOvers = RunResources.of(run);
         LocalArena arena;
         try {
             arena = build(plan, run, leftOvers);
@@ -81,7 +85,7 @@ public final class LocalArena implements Arena {
         }
     }
 
-    private static LocalArena build(ArenaBuilder plan, String run, LeftOvers leftOvers)
+    private static LocalArena build(ArenaBuilder plan, String run, RunResources leftOvers)
             throws IOException {
         var home = plan.home().isPresent() ? plan.home().get() : throwAway(leftOvers);
         var ports = NodePorts.free(plan.nodes());
@@ -90,16 +94,16 @@ public final class LocalArena implements Arena {
                     case RELAYS -> RelayWiring.open(plan.nodes(), ports::betweenNodes);
                     case NAMESPACES -> NamespaceWiring.open(run, plan.nodes(), leftOvers.notes());
                 };
-        var places = new ArrayList<Place>();
+        var places = new ArrayList<NodeHome>();
         for (var node = 0; node < plan.nodes(); node++) {
-            places.add(new Place(node, plan, home, ports, wiring, leftOvers));
+            places.add(new NodeHome(node, plan, home, ports, wiring, leftOvers));
         }
-        return new LocalArena(home, leftOvers, Watchdog.start(), wiring, places);
+        return new LocalArena(home, leftOvers, CleanupProcess.start(), wiring, places);
     }
 
-    private static Path throwAway(LeftOvers leftOvers) throws IOException {
+    private static Path throwAway(RunResources leftOvers) throws IOException {
         var folder = Directories.temporary("arena");
-        leftOvers.note(LeftOvers.Kind.DIRECTORY, folder.toString());
+        leftOvers.note(RunResources.Kind.DIRECTORY, folder.toString());
         return folder;
     }
 
@@ -176,7 +180,7 @@ public final class LocalArena implements Arena {
     }
 
     /// For what is made beside the nodes: note it there first.
-    public LeftOvers leftOvers() {
+    public RunResources leftOvers() {
         return leftOvers;
     }
 
@@ -197,8 +201,9 @@ public final class LocalArena implements Arena {
 
     @Override
     public Optional<Integer> leader() {
-        var standings = Operator.standings(places.stream().map(Place::clientAddress).toList());
-        var highest = standings.stream().flatMap(Optional::stream).mapToLong(Standing::term).max();
+        var standings = Operator.standings(places.stream().map(NodeHome::clientAddress).toList());
+        var highest =
+                standings.stream().flatMap(Optional::stream).mapToLong(NodeStatus::term).max();
         var leaders = new ArrayList<Integer>();
         for (var node = 0; node < size(); node++) {
             var standing = standings.get(node);
@@ -333,7 +338,7 @@ public final class LocalArena implements Arena {
         var place = places.get(node);
         while (!place.isMember) {
             start(node);
-            var self = Standing.of(place.clientAddress()).map(Standing::member).orElse(0L);
+            var self = NodeStatus.of(place.clientAddress()).map(NodeStatus::member).orElse(0L);
             place.isMember =
                     self != 0
                             && Operator.members(someoneElse(node).clientAddress()).stream()
@@ -343,7 +348,7 @@ public final class LocalArena implements Arena {
     }
 
     /// The leader, or else any other node that runs.
-    private Place someoneElse(int node) throws IOException {
+    private NodeHome someoneElse(int node) throws IOException {
         var leader = leader();
         if (leader.isPresent() && leader.get() != node) {
             return places.get(leader.get());

@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.cluster.arena;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ record NodeLaunch(Path home, Optional<Path> classes) {
         if (!Files.isExecutable(program())) {
             throw new IOException("no bin/mainstay in " + home + " (property mainstay.home)");
         }
-        var ran = Command.run(List.of(program().toString(), "--version"), BUILD);
+        var ran = ExternalCommand.run(List.of(program().toString(), "--version"), BUILD);
         if (!ran.succeeded()) {
             throw new IOException("bin/mainstay --version: " + ran.out() + ran.err());
         }
@@ -54,7 +54,7 @@ record NodeLaunch(Path home, Optional<Path> classes) {
 
     // As bin/mainstay does it, but for the class cache, which fits only the product's class path.
     private List<String> java(List<String> jvmOptions) throws IOException {
-        var found = Command.run(List.of(home.resolve("bin/java-home").toString()), BUILD);
+        var found = ExternalCommand.run(List.of(home.resolve("bin/java-home").toString()), BUILD);
         if (!found.succeeded()) {
             throw new IOException(found.err());
         }

@@ -10,7 +10,7 @@ import dev.mainstay.client.proto.PutRequest;
 import dev.mainstay.client.proto.RangeRequest;
 import dev.mainstay.client.proto.TransferRequest;
 import dev.mainstay.jepsen.cluster.Channels;
-import dev.mainstay.jepsen.cluster.Standing;
+import dev.mainstay.jepsen.cluster.NodeStatus;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -35,8 +35,8 @@ final class Operator {
     private Operator() {}
 
     /// How each node sees itself, asked side by side, in order of the endpoints.
-    static List<Optional<Standing>> standings(List<String> endpoints) {
-        return each(endpoints, Standing::of);
+    static List<Optional<NodeStatus>> standings(List<String> endpoints) {
+        return each(endpoints, NodeStatus::of);
     }
 
     /// Whether each node answers a strict read, and takes a write.

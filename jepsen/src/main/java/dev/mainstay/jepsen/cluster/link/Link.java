@@ -12,14 +12,14 @@ final class Link {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     // Volatile: looked at for every piece of every stream, changed under the lock.
-    private volatile Hindrance now = Hindrance.NONE;
+    private volatile LinkImpairment now = LinkImpairment.NONE;
     private final LongAdder hindered = new LongAdder();
 
-    Hindrance now() {
+    LinkImpairment now() {
         return now;
     }
 
-    void change(UnaryOperator<Hindrance> to) {
+    void change(UnaryOperator<LinkImpairment> to) {
         lock.lock();
         try {
             now = to.apply(now);
@@ -54,13 +54,13 @@ final class Link {
     }
 
     /// How long something sent now takes on its way, delay and jitter.
-    static long travelNanos(Hindrance hindrance) {
+    static long travelNanos(LinkImpairment hindrance) {
         var jitter = hindrance.jitterNanos();
         return hindrance.delayNanos()
                 + (jitter == 0 ? 0 : ThreadLocalRandom.current().nextLong(jitter));
     }
 
-    static boolean isLost(Hindrance hindrance) {
+    static boolean isLost(LinkImpairment hindrance) {
         return hindrance.lossPercent() > 0
                 && ThreadLocalRandom.current().nextInt(100) < hindrance.lossPercent();
     }

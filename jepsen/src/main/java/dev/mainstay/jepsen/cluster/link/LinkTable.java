@@ -29,7 +29,7 @@ public final class LinkTable implements Links {
 
     @Override
     public void cut(int from, int to) {
-        between(from, to).change(Hindrance::cut);
+        between(from, to).change(LinkImpairment::cut);
     }
 
     @Override
@@ -51,7 +51,7 @@ public final class LinkTable implements Links {
     public void heal() {
         for (var row : links) {
             for (var link : row) {
-                link.change(_ -> Hindrance.NONE);
+                link.change(_ -> LinkImpairment.NONE);
             }
         }
     }

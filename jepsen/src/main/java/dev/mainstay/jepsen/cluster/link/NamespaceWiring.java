@@ -1,6 +1,6 @@
 package dev.mainstay.jepsen.cluster.link;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.nemesis.Links;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ public final class NamespaceWiring implements Wiring {
             return Optional.of("network namespaces need /dev/net/tun: run with relays");
         }
         try {
-            return Command.run(List.of("ip", "netns", "list"), COMMAND).succeeded()
+            return ExternalCommand.run(List.of("ip", "netns", "list"), COMMAND).succeeded()
                     ? Optional.empty()
                     : Optional.of("'ip netns' does not work here: run with relays");
         } catch (IOException e) {
@@ -118,7 +118,7 @@ public final class NamespaceWiring implements Wiring {
     /// A third byte that no address of this machine has in our two networks, which are set apart
     /// for measurements: no host has others to reach there.
     private static int freeNetwork() throws IOException {
-        var taken = Command.run(List.of("ip", "-4", "-o", "addr"), COMMAND).out();
+        var taken = ExternalCommand.run(List.of("ip", "-4", "-o", "addr"), COMMAND).out();
         for (var candidate = 0; candidate < 256; candidate++) {
             if (!taken.contains("198.18.%d.%d/".formatted(candidate, HOST))) {
                 return candidate;
@@ -134,7 +134,7 @@ public final class NamespaceWiring implements Wiring {
     }
 
     private static void run(List<String> line) throws IOException {
-        var ran = Command.run(line, COMMAND);
+        var ran = ExternalCommand.run(line, COMMAND);
         if (!ran.succeeded()) {
             throw new IOException(String.join(" ", line) + ": " + ran.err().strip());
         }

@@ -23,7 +23,7 @@ public final class Relays implements AutoCloseable {
 
     private final LinkTable table;
     private final List<ServerSocketChannel> doors = new ArrayList<>();
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<RelayedConnection> connections = ConcurrentHashMap.newKeySet();
 
     private Relays(LinkTable table) {
         this.table = table;
@@ -68,7 +68,7 @@ public final class Relays implements AutoCloseable {
         for (var door : doors) {
             door.close();
         }
-        connections.forEach(Connection::close);
+        connections.forEach(RelayedConnection::close);
     }
 
     private void openDoor(int from, int to, int port) throws IOException {
@@ -95,7 +95,7 @@ public final class Relays implements AutoCloseable {
 
     private void admit(SocketChannel caller, InetSocketAddress target, int from, int to) {
         var connection =
-                new Connection(
+                new RelayedConnection(
                         caller,
                         target,
                         table.link(from, to),

@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.cluster.arena;
 
 import java.util.concurrent.CountDownLatch;
 
-/// A suite that begins a run and never ends it by itself, for [LeftOversTest].
+/// A suite that begins a run and never ends it by itself, for [RunResourcesTest].
 final class CrashedSuite {
 
     private CrashedSuite() {}

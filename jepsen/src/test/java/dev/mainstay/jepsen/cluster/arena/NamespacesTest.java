@@ -2,7 +2,7 @@ package dev.mainstay.jepsen.cluster.arena;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.jepsen.cluster.Command;
+import dev.mainstay.jepsen.cluster.ExternalCommand;
 import dev.mainstay.jepsen.cluster.KeyValues;
 import dev.mainstay.jepsen.cluster.link.NamespaceWiring;
 import dev.mainstay.jepsen.nemesis.Arena;
@@ -50,12 +50,12 @@ class NamespacesTest {
     /// Over the bridge, a client reaches every node, and no node another.
     private static void assertNoWayPastTheSwitch(Arena arena) throws IOException {
         var call = "exec 3<>/dev/tcp/" + arena.endpoint(1).replace(':', '/');
-        var spaces = Command.run(List.of("ip", "netns", "list"), SOON).out().lines();
+        var spaces = ExternalCommand.run(List.of("ip", "netns", "list"), SOON).out().lines();
         var first = spaces.filter(line -> line.contains("-n0")).findFirst().orElseThrow();
         var inside = List.of("ip", "netns", "exec", first.split(" ", -1)[0], "bash", "-c", call);
 
-        assertThat(Command.run(List.of("bash", "-c", call), SOON).succeeded()).isTrue();
-        assertThat(Command.run(inside, Duration.ofSeconds(2)).succeeded()).isFalse();
+        assertThat(ExternalCommand.run(List.of("bash", "-c", call), SOON).succeeded()).isTrue();
+        assertThat(ExternalCommand.run(inside, Duration.ofSeconds(2)).succeeded()).isFalse();
     }
 
     private static void suffer(Arena arena, String name) throws IOException, InterruptedException {
@@ -71,7 +71,7 @@ class NamespacesTest {
     private static List<String> interfacesAndNamespaces() throws IOException {
         var limit = Duration.ofSeconds(10);
         return List.of(
-                Command.run(List.of("ip", "-br", "link"), limit).out(),
-                Command.run(List.of("ip", "netns", "list"), limit).out());
+                ExternalCommand.run(List.of("ip", "-br", "link"), limit).out(),
+                ExternalCommand.run(List.of("ip", "netns", "list"), limit).out());
     }
 }

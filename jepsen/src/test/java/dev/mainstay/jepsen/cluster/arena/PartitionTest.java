@@ -3,7 +3,7 @@ package dev.mainstay.jepsen.cluster.arena;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.Await;
-import dev.mainstay.jepsen.cluster.Standing;
+import dev.mainstay.jepsen.cluster.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ class PartitionTest {
             }
         }
 
-        Await.until("nobody leads", SOON, () -> everybody().stream().noneMatch(Standing::leads));
+        Await.until("nobody leads", SOON, () -> everybody().stream().noneMatch(NodeStatus::leads));
         // Clients still reach every node, and no node serves.
         assertThat(everybody()).hasSize(3);
         assertThat(arena.awaitServing(Duration.ofSeconds(2))).containsExactly(0, 1, 2);
@@ -66,7 +66,7 @@ class PartitionTest {
         }
     }
 
-    private static List<Standing> everybody() {
+    private static List<NodeStatus> everybody() {
         return Operator.standings(
                         IntStream.range(0, arena.size()).mapToObj(arena::endpoint).toList())
                 .stream()

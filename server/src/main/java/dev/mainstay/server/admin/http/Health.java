@@ -1,7 +1,7 @@
 package dev.mainstay.server.admin.http;
 
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Role;
-import dev.mainstay.consensus.Standing;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
 import java.time.Duration;
@@ -21,7 +21,7 @@ final class Health {
     private static final Duration PROOF = Duration.ofMillis(400);
 
     private final Gateway gateway;
-    private final Standing standing;
+    private final MemberStatus standing;
     private final boolean isDeviant;
     private final boolean isStarting;
 
@@ -41,7 +41,7 @@ final class Health {
     /// Every follower that votes belongs to the quorum that acknowledges a commit, as under
     /// Patroni's `synchronous_mode: quorum`. It is a synchronous standby, one that has every
     /// acknowledged commit on disk, only where no majority exists without it.
-    boolean isYes(Check check, Query query) {
+    boolean isYes(HealthCheck check, HealthQuery query) {
         return switch (check) {
             case PRIMARY -> isPrimary();
             case STANDBY_LEADER -> false;
@@ -103,7 +103,7 @@ final class Health {
         return isRunning() && !isStarting && !standing.isLeader();
     }
 
-    private boolean isReplica(Query query) {
+    private boolean isReplica(HealthQuery query) {
         return isStandby()
                 && !query.hasTags()
                 && isWithin(query.lag())
@@ -111,20 +111,20 @@ final class Health {
                         || query.replicationState().equals(replicationState()));
     }
 
-    private boolean isQuorum(Query query) {
+    private boolean isQuorum(HealthQuery query) {
         var membership = gateway.membership();
         return isReplica(query)
                 && membership.find(standing.self()).isPresent()
                 && !membership.isReplica(standing.self());
     }
 
-    private boolean isSynchronous(Query query) {
+    private boolean isSynchronous(HealthQuery query) {
         return isQuorum(query) && gateway.membership().voters().size() == 2;
     }
 
     /// Ready for clients: a leader that serves, or a follower that knows a leader and has caught
     /// up, by default to within 1 MB as Patroni's `maximum_lag_on_failover`.
-    boolean isReady(Query query) {
+    boolean isReady(HealthQuery query) {
         return isPrimary()
                 || (isStandby()
                         && standing.leader() != null
@@ -154,7 +154,7 @@ final class Health {
         return entries * Math.max(1, position.lsn() / Math.max(1, position.index() + 1));
     }
 
-    Standing standing() {
+    MemberStatus standing() {
         return standing;
     }
 

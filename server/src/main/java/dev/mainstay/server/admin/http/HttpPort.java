@@ -8,10 +8,10 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.mainstay.server.config.NodeConfig;
 import dev.mainstay.server.gateway.Gateway;
-import dev.mainstay.server.security.Monitors;
+import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Privilege;
-import dev.mainstay.server.security.SparingAudit;
+import dev.mainstay.server.security.ThrottledAudit;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.server.telemetry.Metrics;
@@ -42,16 +42,16 @@ public final class HttpPort implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("http-", 0).factory());
     private final Gateway gateway;
     private final Metrics metrics;
-    private final Pages pages;
-    private final Onlookers onlookers;
-    private final SparingAudit audit = new SparingAudit();
+    private final StatusPages pages;
+    private final HttpAccess onlookers;
+    private final ThrottledAudit audit = new ThrottledAudit();
 
     private HttpPort(NodeConfig config, Gateway gateway, Metrics metrics, Guards guards)
             throws IOException {
         this.gateway = gateway;
         this.metrics = metrics;
-        this.pages = new Pages(gateway, config);
-        this.onlookers = new Onlookers(config.security(), guards.monitors, guards.tls);
+        this.pages = new StatusPages(gateway, config);
+        this.onlookers = new HttpAccess(config.security(), guards.monitors, guards.tls);
         bound(FileHandles.OF_PROCESS.setAsideForHttp(config.http().connectionsMax()));
         var listen = config.listen();
         server = server(new InetSocketAddress(listen.host(), listen.httpPort()), guards.tls);
@@ -68,13 +68,13 @@ public final class HttpPort implements AutoCloseable {
 
     public static HttpPort open(NodeConfig config, Gateway gateway, Metrics metrics)
             throws IOException {
-        return open(config, gateway, metrics, new Guards(Monitors.ANYBODY, null));
+        return open(config, gateway, metrics, new Guards(MonitorAccess.ANYBODY, null));
     }
 
     /// Who may look, and how.
     ///
     /// @param tls null for plain text
-    public record Guards(Monitors monitors, @Nullable Tls tls) {}
+    public record Guards(MonitorAccess monitors, @Nullable Tls tls) {}
 
     private static HttpServer server(InetSocketAddress address, @Nullable Tls tls)
             throws IOException {
@@ -157,9 +157,9 @@ public final class HttpPort implements AutoCloseable {
 
     /// @param isPasswordRead not for health checks: a wrong one is answered late, and a load
     ///   balancer would take all nodes for dead
-    private static Onlookers.Onlooker onlooker(HttpExchange exchange, boolean isPasswordRead) {
+    private static HttpAccess.Onlooker onlooker(HttpExchange exchange, boolean isPasswordRead) {
         var headers = exchange.getRequestHeaders();
-        return new Onlookers.Onlooker(
+        return new HttpAccess.Onlooker(
                 exchange.getRemoteAddress().getAddress(),
                 exchange instanceof HttpsExchange secure ? Tls.shown(secure.getSSLSession()) : null,
                 isPasswordRead ? headers.getFirst("Authorization") : null,
@@ -168,8 +168,8 @@ public final class HttpPort implements AutoCloseable {
 
     /// @param isTelling whether who asks may see `/patroni`
     private Answer check(String path, @Nullable String rawQuery, boolean isTelling) {
-        var check = Check.find(path);
-        var query = Query.parse(rawQuery);
+        var check = HealthCheck.find(path);
+        var query = HealthQuery.parse(rawQuery);
         if (check.isEmpty()) {
             return refusal(404, "no such path: " + path);
         }
@@ -179,7 +179,9 @@ public final class HttpPort implements AutoCloseable {
         var health = new Health(gateway);
         boolean isYes = health.isYes(check.get(), query.get());
         return new Answer(
-                isYes ? 200 : 503, JSON, isTelling ? pages.node(health) : Pages.brief(health));
+                isYes ? 200 : 503,
+                JSON,
+                isTelling ? pages.node(health) : StatusPages.brief(health));
     }
 
     private static boolean isLook(String method) {
@@ -187,7 +189,7 @@ public final class HttpPort implements AutoCloseable {
     }
 
     private static Answer refusal(int status, String error) {
-        return new Answer(status, JSON, Pages.json(Map.of("error", error)));
+        return new Answer(status, JSON, StatusPages.json(Map.of("error", error)));
     }
 
     private static void send(HttpExchange exchange, Answer answer) throws IOException {

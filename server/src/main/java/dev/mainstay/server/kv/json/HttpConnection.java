@@ -32,7 +32,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     /// Requests, or what came in the place of one.
     private final ArrayDeque<Object> waiting = new ArrayDeque<>();
 
-    private @Nullable Reply current;
+    private @Nullable HttpReply current;
     private @Nullable Future<?> limit;
 
     /// A request has begun, and has not come to its end.
@@ -98,13 +98,14 @@ final class HttpConnection extends ChannelDuplexHandler {
         if (message instanceof FullHttpRequest request && request.decoderResult().isSuccess()) {
             boolean isChunkable = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
             var reply =
-                    new Reply(context, HttpUtil.isKeepAlive(request), isChunkable, this::answered);
+                    new HttpReply(
+                            context, HttpUtil.isKeepAlive(request), isChunkable, this::answered);
             current = reply;
             gateway.answer(request, reply);
             return;
         }
         // What follows on this connection cannot be told apart any more.
-        var reply = new Reply(context, false, false, this::refused);
+        var reply = new HttpReply(context, false, false, this::refused);
         current = reply;
         reply.text(
                 message instanceof BoundedBodies.Refused(var why)
@@ -164,7 +165,7 @@ final class HttpConnection extends ChannelDuplexHandler {
     /// An answer may take for ever, as a watch does; but not while it makes others wait in memory.
     ///
     /// @param unread an answer that was given before this time began
-    private void timeIsOver(ChannelHandlerContext context, @Nullable Reply unread) {
+    private void timeIsOver(ChannelHandlerContext context, @Nullable HttpReply unread) {
         var reply = current;
         boolean isAhead = isComing || !waiting.isEmpty();
         if (reply == null || reply.equals(unread) || isAhead) {

@@ -24,7 +24,7 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
 
     private final ClientCall<Q, A> call;
     private final ByteLimit unread;
-    private final Reply reply;
+    private final HttpReply reply;
     private final boolean isStream;
     private @Nullable A answer;
 
@@ -35,7 +35,10 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
     private @Nullable Status end;
 
     private JsonCall(
-            ClientCall<Q, A> call, MethodDescriptor<Q, A> method, ByteLimit unread, Reply reply) {
+            ClientCall<Q, A> call,
+            MethodDescriptor<Q, A> method,
+            ByteLimit unread,
+            HttpReply reply) {
         this.call = call;
         this.unread = unread;
         this.reply = reply;
@@ -48,7 +51,7 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
             Metadata headers,
             List<Message> requests,
             ByteLimit unread,
-            Reply reply) {
+            HttpReply reply) {
         var call = services.newCall(method, CallOptions.DEFAULT);
         var listener = new JsonCall<>(call, method, unread, reply);
         reply.onHangUp(() -> call.cancel("the HTTP client has gone", null));
@@ -77,8 +80,9 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
         // The next one only when this one has left: a slow client slows down the service.
         var result = (Message) message;
         isSending = true;
-        if (Printing.isFor(result)) {
-            new Printing(reply, "{\"result\":", result, "}\n", FOREVER).start(this::sent);
+        if (LargeResponsePrinter.isFor(result)) {
+            new LargeResponsePrinter(reply, "{\"result\":", result, "}\n", FOREVER)
+                    .start(this::sent);
         } else {
             reply.line("{\"result\":" + JsonText.print(result) + "}", () -> sent(true));
         }
@@ -119,8 +123,8 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
     }
 
     private void answer(Message whole) {
-        if (!Printing.isFor(whole)) {
-            reply.json(Codes.http(Status.Code.OK), JsonText.print(whole));
+        if (!LargeResponsePrinter.isFor(whole)) {
+            reply.json(HttpStatusCodes.http(Status.Code.OK), JsonText.print(whole));
             return;
         }
         long bytes = whole.getSerializedSize();
@@ -130,7 +134,7 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
             return;
         }
         reply.begin();
-        new Printing(reply, "", whole, "", READING_PAUSE_MAX)
+        new LargeResponsePrinter(reply, "", whole, "", READING_PAUSE_MAX)
                 .start(isWhole -> {
                     unread.giveBack(bytes);
                     if (isWhole) {
@@ -143,12 +147,12 @@ final class JsonCall<Q, A> extends ClientCall.Listener<A> {
 
     private void failed(Status status) {
         if (!isStream) {
-            reply.json(Codes.http(status.getCode()), Codes.body(status));
+            reply.json(HttpStatusCodes.http(status.getCode()), HttpStatusCodes.body(status));
         } else if (reply.isStream()) {
-            reply.line(Codes.line(status), () -> {});
+            reply.line(HttpStatusCodes.line(status), () -> {});
             reply.end();
         } else {
-            reply.json(Codes.http(status.getCode()), Codes.line(status) + "\n");
+            reply.json(HttpStatusCodes.http(status.getCode()), HttpStatusCodes.line(status) + "\n");
         }
     }
 }

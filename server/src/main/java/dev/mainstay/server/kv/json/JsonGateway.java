@@ -4,10 +4,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Readiness;
-import dev.mainstay.server.security.Monitors;
+import dev.mainstay.server.security.MonitorAccess;
 import dev.mainstay.server.security.OperatorKey;
 import dev.mainstay.server.security.Privilege;
-import dev.mainstay.server.security.SparingAudit;
+import dev.mainstay.server.security.ThrottledAudit;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -53,8 +53,8 @@ public final class JsonGateway {
     private final Gateway gateway;
     private final Supplier<String> metrics;
     private final int messageBytesMax;
-    private final Monitors monitors;
-    private final SparingAudit audit = new SparingAudit();
+    private final MonitorAccess monitors;
+    private final ThrottledAudit audit = new ThrottledAudit();
 
     /// Answers; as much as of gRPC's: the largest of them fits.
     private final ByteLimit unread = new ByteLimit(48L << 20);
@@ -68,7 +68,7 @@ public final class JsonGateway {
     /// @param messageBytesMax of one request, as over gRPC
     public JsonGateway(
             Channel services, Gateway gateway, Supplier<String> metrics, int messageBytesMax) {
-        this(services, gateway, metrics, messageBytesMax, Monitors.ANYBODY);
+        this(services, gateway, metrics, messageBytesMax, MonitorAccess.ANYBODY);
     }
 
     /// @param monitors who may see the metrics
@@ -77,7 +77,7 @@ public final class JsonGateway {
             Gateway gateway,
             Supplier<String> metrics,
             int messageBytesMax,
-            Monitors monitors) {
+            MonitorAccess monitors) {
         this.monitors = monitors;
         this.services = services;
         this.gateway = gateway;
@@ -96,7 +96,7 @@ public final class JsonGateway {
     }
 
     /// Reads `request` before it returns.
-    void answer(FullHttpRequest request, Reply reply) {
+    void answer(FullHttpRequest request, HttpReply reply) {
         var uri = request.uri();
         int mark = uri.indexOf('?');
         var path = mark < 0 ? uri : uri.substring(0, mark);
@@ -108,7 +108,7 @@ public final class JsonGateway {
             }
             return;
         }
-        var method = Routes.find(path);
+        var method = JsonRoutes.find(path);
         if (method == null) {
             reply.text(HttpResponseStatus.NOT_FOUND);
         } else if (!request.method().equals(HttpMethod.POST)) {
@@ -127,7 +127,7 @@ public final class JsonGateway {
         return origin != null && !origin.endsWith("//" + host);
     }
 
-    private void show(String page, String question, HttpHeaders headers, Reply reply) {
+    private void show(String page, String question, HttpHeaders headers, HttpReply reply) {
         if (Privilege.ofPage(page) != Privilege.ANYBODY) {
             assert page.equals("/metrics") : page;
             var authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
@@ -147,10 +147,10 @@ public final class JsonGateway {
     }
 
     private void showMetrics(
-            @Nullable String authorization, @Nullable String operator, Reply reply) {
+            @Nullable String authorization, @Nullable String operator, HttpReply reply) {
         try {
             if (!monitors.admit(authorization, operator, reply.client())) {
-                audit.refused("etcd", "", reply.client(), "/metrics: " + Monitors.FOR_WHOM);
+                audit.refused("etcd", "", reply.client(), "/metrics: " + MonitorAccess.FOR_WHOM);
                 reply.loop().execute(() -> reply.text(HttpResponseStatus.UNAUTHORIZED));
                 return;
             }
@@ -164,7 +164,7 @@ public final class JsonGateway {
         }
     }
 
-    private void call(MethodDescriptor<?, ?> method, FullHttpRequest request, Reply reply) {
+    private void call(MethodDescriptor<?, ?> method, FullHttpRequest request, HttpReply reply) {
         try {
             var messages = parse(method, request.content().toString(StandardCharsets.UTF_8));
             for (var message : messages) {
@@ -208,11 +208,11 @@ public final class JsonGateway {
         }
     }
 
-    private static void refuse(Status status, Reply reply) {
-        reply.json(Codes.http(status.getCode()), Codes.body(status));
+    private static void refuse(Status status, HttpReply reply) {
+        reply.json(HttpStatusCodes.http(status.getCode()), HttpStatusCodes.body(status));
     }
 
-    private static Metadata headers(FullHttpRequest request, Reply reply) {
+    private static Metadata headers(FullHttpRequest request, HttpReply reply) {
         var headers = new Metadata();
         reply.origin().writeTo(headers);
         var token = request.headers().get(HttpHeaderNames.AUTHORIZATION);
@@ -241,7 +241,7 @@ public final class JsonGateway {
     /// Who asks whether this node is well.
     ///
     /// @param isText plain words, for those who look at the status only; else etcd's JSON
-    private record Probe(Reply reply, boolean isText) {
+    private record Probe(HttpReply reply, boolean isText) {
 
         void answer(Readiness readiness) {
             switch (readiness) {

@@ -126,7 +126,7 @@ public final class PortUnification {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-            return new FirstBytes(grpc.newHandler(handler), gateway, patience, door.get());
+            return new ProtocolDetector(grpc.newHandler(handler), gateway, patience, door.get());
         }
 
         @Override

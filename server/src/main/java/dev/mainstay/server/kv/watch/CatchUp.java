@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
 /// Brings watches that are behind to where the dispatcher is: in waves, a slice of the feed at a
-/// time, at most so many at once. Confined to the dispatcher; only [Wave#read] runs elsewhere.
+/// time, at most so many at once. Confined to the dispatcher; only [CatchUpGroup#read] runs
+/// elsewhere.
 ///
 /// The hand-over loses and doubles nothing, because it happens on the dispatcher between two of its
 /// own steps: a watch joins when its [Watcher#next] is beyond what was dispatched.
@@ -78,7 +79,7 @@ final class CatchUp {
                 continue;
             }
             waves++;
-            advance(new Wave(gateway.feed(), watchers));
+            advance(new CatchUpGroup(gateway.feed(), watchers));
         }
     }
 
@@ -99,7 +100,7 @@ final class CatchUp {
     }
 
     /// Reads on: here when the rest is short, else on a storage thread.
-    private void advance(Wave wave) {
+    private void advance(CatchUpGroup wave) {
         while (isAlive(wave)) {
             if (!wave.isNear() || host.dispatched() - wave.end() > INLINE_REVISIONS) {
                 readElsewhere(wave);
@@ -113,7 +114,7 @@ final class CatchUp {
         }
     }
 
-    private void readElsewhere(Wave wave) {
+    private void readElsewhere(CatchUpGroup wave) {
         try {
             gateway.storageThreads().execute(() -> read(wave));
         } catch (RejectedExecutionException _) {
@@ -123,7 +124,7 @@ final class CatchUp {
     }
 
     /// On a storage thread.
-    private void read(Wave wave) {
+    private void read(CatchUpGroup wave) {
         Runnable result = () -> broken(wave);
         try {
             var slice = wave.read();
@@ -140,7 +141,7 @@ final class CatchUp {
         }
     }
 
-    private void spread(Wave wave, Wave.Slice slice) {
+    private void spread(CatchUpGroup wave, CatchUpGroup.Slice slice) {
         for (var portion : slice.portions()) {
             var watcher = portion.watcher();
             // One that was parked by an earlier portion must not get a later one.
@@ -162,7 +163,7 @@ final class CatchUp {
         }
     }
 
-    private void compacted(Wave wave, long floor) {
+    private void compacted(CatchUpGroup wave, long floor) {
         for (var watcher : List.copyOf(wave.watchers())) {
             wave.remove(watcher);
             if (watcher.state != State.BEHIND) {
@@ -176,7 +177,7 @@ final class CatchUp {
         }
     }
 
-    private void broken(Wave wave) {
+    private void broken(CatchUpGroup wave) {
         for (var watcher : List.copyOf(wave.watchers())) {
             wave.remove(watcher);
             host.broken(watcher);
@@ -184,7 +185,7 @@ final class CatchUp {
     }
 
     /// Whether it goes on; ends it if not.
-    private boolean isAlive(Wave wave) {
+    private boolean isAlive(CatchUpGroup wave) {
         if (!isStopped && !wave.watchers().isEmpty()) {
             return true;
         }

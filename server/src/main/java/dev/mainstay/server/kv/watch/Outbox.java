@@ -66,7 +66,7 @@ final class Outbox {
 
     private static final int NOTICE_BYTES = 128;
 
-    private final SharedRoom room;
+    private final OutboxBudget room;
     private final long bytesMax;
     private final long partBytesMax;
 
@@ -88,7 +88,7 @@ final class Outbox {
     private long wanted;
 
     /// @param room shared with the other outboxes
-    Outbox(SharedRoom room, long bytesMax, long partBytesMax) {
+    Outbox(OutboxBudget room, long bytesMax, long partBytesMax) {
         this.room = room;
         this.bytesMax = bytesMax;
         this.partBytesMax = partBytesMax;

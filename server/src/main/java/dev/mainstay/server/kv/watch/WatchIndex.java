@@ -1,7 +1,7 @@
 package dev.mainstay.server.kv.watch;
 
 import dev.mainstay.statemachine.feed.Change;
-import dev.mainstay.statemachine.feed.Revised;
+import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class WatchIndex {
     }
 
     /// Hands each watch what it wants of `revised`, in one piece.
-    void spread(Revised revised, Sink sink) {
+    void spread(RevisionChanges revised, Sink sink) {
         for (var change : revised.changes()) {
             if (Keyspace.isKv(change.key())) {
                 gather(change, revised.revision());

@@ -32,19 +32,21 @@ public final class WatchService implements BindableService, AutoCloseable {
 
     private final Gateway gateway;
     private final WatchSettings settings;
-    private final Dispatcher dispatcher;
+    private final WatchDispatcher dispatcher;
     private final Consumer<Attributes> hangUp;
-    private final SharedRoom room;
-    private final WireRoom wireRoom;
+    private final OutboxBudget room;
+    private final TransportBudget wireRoom;
 
     /// @param hangUp ends the connection of a call with these attributes, if it has one
     public WatchService(Gateway gateway, WatchSettings settings, Consumer<Attributes> hangUp) {
         this.gateway = gateway;
         this.settings = settings;
         this.hangUp = hangUp;
-        room = new SharedRoom(settings.allStreamsBytesMax());
-        wireRoom = new WireRoom(settings.wireBytesMax(), settings.patience(), gateway.eventLoop());
-        dispatcher = new Dispatcher(gateway, settings);
+        room = new OutboxBudget(settings.allStreamsBytesMax());
+        wireRoom =
+                new TransportBudget(
+                        settings.wireBytesMax(), settings.patience(), gateway.eventLoop());
+        dispatcher = new WatchDispatcher(gateway, settings);
         dispatcher.start();
     }
 
@@ -76,12 +78,12 @@ public final class WatchService implements BindableService, AutoCloseable {
 
     /// One stream's requests, on gRPC's threads.
     private final class Call implements StreamObserver<WatchRequest> {
-        private final Sender sender;
+        private final WatchSender sender;
         private final WatchStream stream;
 
         Call(ServerCallStreamObserver<WatchResponse> wire, Outbox outbox) {
             sender =
-                    new Sender(
+                    new WatchSender(
                             wire,
                             HANG_UP_CONTEXT.get(),
                             wireRoom,

@@ -11,7 +11,7 @@ import java.util.Set;
 final class WatchStream {
 
     private final Outbox outbox;
-    private final Sender sender;
+    private final WatchSender sender;
     private final boolean needsLeader;
     private final Map<Long, Watcher> watchers = new HashMap<>();
 
@@ -26,13 +26,13 @@ final class WatchStream {
     long progressAt;
     private long nextId;
 
-    WatchStream(Outbox outbox, Sender sender, boolean needsLeader) {
+    WatchStream(Outbox outbox, WatchSender sender, boolean needsLeader) {
         this.outbox = outbox;
         this.sender = sender;
         this.needsLeader = needsLeader;
     }
 
-    Sender sender() {
+    WatchSender sender() {
         return sender;
     }
 

@@ -3,9 +3,9 @@ package dev.mainstay.server.admin.http;
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Role;
-import dev.mainstay.consensus.Standing;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Leases;
 import dev.mainstay.server.gateway.Members;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class StandingGateway implements Gateway, Members {
 
     private final List<Member> voters;
-    private volatile Standing standing;
+    private volatile MemberStatus standing;
     private volatile boolean isCutOff;
     private volatile boolean isDeviant;
     private volatile boolean isStarting;
@@ -43,14 +43,14 @@ public final class StandingGateway implements Gateway, Members {
         standing = standing(standing.self(), role, isReady, leader, committed);
     }
 
-    private static Standing standing(
+    private static MemberStatus standing(
             MemberId self, Role role, boolean isReady, @Nullable MemberId leader, long committed) {
         var last = new LogIndex(committed);
-        return new Standing(self, role, 3, isReady, leader, last, new LogIndex(9), last, last);
+        return new MemberStatus(self, role, 3, isReady, leader, last, new LogIndex(9), last, last);
     }
 
     @Override
-    public Standing standing() {
+    public MemberStatus standing() {
         return standing;
     }
 
@@ -108,7 +108,7 @@ public final class StandingGateway implements Gateway, Members {
         var reports = new ArrayList<MemberReport>();
         for (var voter : voters) {
             boolean isSelf = voter.id().equals(standing.self());
-            var role = isSelf ? Words.of(standing.role()) : "down";
+            var role = isSelf ? RoleNames.of(standing.role()) : "down";
             reports.add(new MemberReport(voter, role, 3, 9, 0, "1", false));
         }
         return reports;

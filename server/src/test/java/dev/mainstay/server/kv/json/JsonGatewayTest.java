@@ -465,7 +465,7 @@ class JsonGatewayTest {
     @Test
     void everyCode_hasAnHttpStatus() {
         for (var code : Status.Code.values()) {
-            assertThat(Codes.http(code).code()).isBetween(200, 504);
+            assertThat(HttpStatusCodes.http(code).code()).isBetween(200, 504);
         }
     }
 }

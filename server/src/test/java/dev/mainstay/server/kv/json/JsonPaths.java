@@ -11,7 +11,7 @@ public final class JsonPaths {
 
     /// By the path after `/v3/`.
     public static Map<String, MethodDescriptor<?, ?>> methods() {
-        return Routes.METHODS;
+        return JsonRoutes.METHODS;
     }
 
     public static Set<String> pages() {

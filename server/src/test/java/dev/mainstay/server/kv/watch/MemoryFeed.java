@@ -4,7 +4,7 @@ import dev.mainstay.statemachine.feed.Change;
 import dev.mainstay.statemachine.feed.CompactedException;
 import dev.mainstay.statemachine.feed.Feed;
 import dev.mainstay.statemachine.feed.FeedCursor;
-import dev.mainstay.statemachine.feed.Revised;
+import dev.mainstay.statemachine.feed.RevisionChanges;
 import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import dev.mainstay.statemachine.mvcc.Version;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class MemoryFeed implements Feed {
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-    private final List<Revised> history = new ArrayList<>();
+    private final List<RevisionChanges> history = new ArrayList<>();
     private final Map<Key, Version> current = new HashMap<>();
     private long floor;
     private long nearRevisions = 100;
@@ -46,7 +46,7 @@ final class MemoryFeed implements Feed {
             for (var write : writes) {
                 changes.add(change(write, revision));
             }
-            history.add(new Revised(revision, changes));
+            history.add(new RevisionChanges(revision, changes));
         }
         listeners.forEach(listener -> listener.published(revision));
         return revision;
@@ -78,7 +78,7 @@ final class MemoryFeed implements Feed {
             revision = newest() + 1;
             var key = Key.copyOf(Keyspace.SYSTEM, (byte) 'x');
             var version = new Version(revision, revision, 1, 0, new byte[0]);
-            history.add(new Revised(revision, List.of(new Change(key, version, null))));
+            history.add(new RevisionChanges(revision, List.of(new Change(key, version, null))));
         }
         listeners.forEach(listener -> listener.published(revision));
         return revision;
@@ -131,7 +131,7 @@ final class MemoryFeed implements Feed {
         }
 
         @Override
-        public List<Revised> next(long bytesMax) throws CompactedException {
+        public List<RevisionChanges> next(long bytesMax) throws CompactedException {
             synchronized (MemoryFeed.this) {
                 if (isBroken && !isNear()) {
                     throw new IllegalStateException("the disk is broken");
@@ -139,7 +139,7 @@ final class MemoryFeed implements Feed {
                 if (at < floor) {
                     throw new CompactedException(floor);
                 }
-                var batch = new ArrayList<Revised>();
+                var batch = new ArrayList<RevisionChanges>();
                 long bytes = 0;
                 while (at <= newest() && (batch.isEmpty() || bytes < bytesMax)) {
                     var revised = history.get((int) at - 2);

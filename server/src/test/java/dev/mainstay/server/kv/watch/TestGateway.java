@@ -2,9 +2,9 @@ package dev.mainstay.server.kv.watch;
 
 import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
 import dev.mainstay.consensus.Membership;
 import dev.mainstay.consensus.Role;
-import dev.mainstay.consensus.Standing;
 import dev.mainstay.server.gateway.Gateway;
 import dev.mainstay.server.gateway.Leases;
 import dev.mainstay.server.gateway.Members;
@@ -58,9 +58,9 @@ public final class TestGateway implements Gateway, AutoCloseable {
     }
 
     @Override
-    public Standing standing() {
+    public MemberStatus standing() {
         var none = LogIndex.NONE;
-        return new Standing(
+        return new MemberStatus(
                 SELF, Role.FOLLOWER, term, false, hasLeader ? SELF : null, none, none, none, none);
     }
 

@@ -2,10 +2,10 @@ package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
-import dev.mainstay.sql.function.Operators;
-import dev.mainstay.sql.function.Procedures;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -20,27 +20,27 @@ final class ArrayComparison implements Evaluator {
 
     private final Evaluator scalar;
     private final Evaluator array;
-    private final Cell x = new Cell();
-    private final Cell y = new Cell();
+    private final PlaceholderEvaluator x = new PlaceholderEvaluator();
+    private final PlaceholderEvaluator y = new PlaceholderEvaluator();
     private final Evaluator test;
     private final boolean isAll;
     private final boolean isStrict;
-    private final @Nullable Equality equality;
+    private final @Nullable HashableEquality equality;
 
     private @Nullable PgArray hashed;
     private @Nullable KeyTable table;
     private final @Nullable Object[] key = new @Nullable Object[1];
 
-    private ArrayComparison(Expr.ScalarArrayCall call, Compiler compiler) {
+    private ArrayComparison(Expr.ScalarArrayCall call, ExpressionCompiler compiler) {
         scalar = compiler.compile(call.scalar());
         array = compiler.compile(call.array());
         isAll = call.isAll();
-        isStrict = Procedures.get(call.function()).isStrict();
+        isStrict = BuiltInProcedures.get(call.function()).isStrict();
         equality = isStrict ? equality(call) : null;
-        var operator = Operators.get(call.operator());
+        var operator = BuiltInOperators.get(call.operator());
         var arrayType = compiler.baseType(call.array().type());
         test =
-                Calls.binary(
+                CallEvaluators.binary(
                         call.function(),
                         Oids.BOOL,
                         compiler.type(call.scalar().type()),
@@ -50,19 +50,19 @@ final class ArrayComparison implements Evaluator {
                         compiler);
     }
 
-    static Evaluator compile(Expr.ScalarArrayCall call, Compiler compiler) {
+    static Evaluator compile(Expr.ScalarArrayCall call, ExpressionCompiler compiler) {
         return new ArrayComparison(call, compiler);
     }
 
     /// How elements can be hashed: for `= ANY`, and for `<> ALL`, which is its opposite.
-    private static @Nullable Equality equality(Expr.ScalarArrayCall call) {
-        var operator = Operators.get(call.operator());
-        var equal = call.isAll() ? Operators.of(operator.negator()) : operator;
+    private static @Nullable HashableEquality equality(Expr.ScalarArrayCall call) {
+        var operator = BuiltInOperators.get(call.operator());
+        var equal = call.isAll() ? BuiltInOperators.of(operator.negator()) : operator;
         if (equal == null || !equal.canHash()) {
             return null;
         }
         try {
-            return Equality.of(equal.oid());
+            return HashableEquality.of(equal.oid());
         } catch (SqlException _) {
             return null;
         }
@@ -98,10 +98,10 @@ final class ArrayComparison implements Evaluator {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private @Nullable Object lookUp(PgArray all, Equality by) {
+    private @Nullable Object lookUp(PgArray all, HashableEquality by) {
         var elements = table;
         if (elements == null || hashed != all) {
-            elements = new KeyTable(new Equality[] {by});
+            elements = new KeyTable(new HashableEquality[] {by});
             for (var element : all.elements()) {
                 key[0] = element;
                 elements.add(key);

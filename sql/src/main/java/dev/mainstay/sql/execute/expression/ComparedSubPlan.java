@@ -9,10 +9,10 @@ final class ComparedSubPlan implements Evaluator {
 
     private final Expr.SubLinkKind kind;
     private final SubPlanRows rows;
-    private final Cell row = new Cell();
+    private final PlaceholderEvaluator row = new PlaceholderEvaluator();
     private final Evaluator test;
 
-    ComparedSubPlan(Expr.SubPlan subPlan, Compiler compiler) {
+    ComparedSubPlan(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
         var comparison = subPlan.test();
         if (comparison == null) {
             throw new AssertionError("nothing to compare: " + subPlan);
@@ -38,7 +38,7 @@ final class ComparedSubPlan implements Evaluator {
         }
         var answer = test.value(left, right);
         if (found.next() != null) {
-            throw SubPlans.tooMany();
+            throw SubPlanEvaluators.tooMany();
         }
         return answer;
     }

@@ -2,9 +2,9 @@ package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.Domains;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
@@ -21,29 +21,29 @@ final class DomainCheck implements Evaluator {
     private final Evaluator argument;
     private final PgType domain;
     private final Execution execution;
-    private final Cell value = new Cell();
+    private final PlaceholderEvaluator value = new PlaceholderEvaluator();
     private final List<Check> checks = new ArrayList<>();
     private boolean isNotNull;
 
-    private DomainCheck(Evaluator argument, PgType domain, Compiler compiler) {
+    private DomainCheck(Evaluator argument, PgType domain, ExpressionCompiler compiler) {
         this.argument = argument;
         this.domain = domain;
         this.execution = compiler.execution;
         add(domain, compiler);
     }
 
-    static Evaluator compile(Expr.CoerceToDomain conversion, Compiler compiler) {
+    static Evaluator compile(Expr.CoerceToDomain conversion, ExpressionCompiler compiler) {
         var argument = compiler.compile(conversion.argument());
         return new DomainCheck(argument, compiler.type(conversion.type()), compiler);
     }
 
-    private void add(PgType type, Compiler compiler) {
-        if (type.kind() != 'd') {
+    private void add(PgType type, ExpressionCompiler compiler) {
+        if (type.kind() != TypeKind.DOMAIN) {
             return;
         }
         add(compiler.type(type.base()), compiler);
         isNotNull |= type.isNotNull();
-        for (var check : execution.env().service(Domains.class).checks(type.oid())) {
+        for (var check : execution.env().engine().domainConstraints().checks(type.oid())) {
             checks.add(new Check(check.name(), compiler.compileCheck(value, check.condition())));
         }
     }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.Memory;
+import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.query.Expr;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// read from text. Belongs to one session.
 public final class DomainGuard {
 
-    private static final Memory MEMORY = new Memory(1 << 20, 1 << 26);
+    private static final StatementMemory MEMORY = new StatementMemory(1 << 20, 1 << 26);
 
     private final Env env;
     private final Map<Integer, Evaluator> known = new HashMap<>();
@@ -41,7 +41,7 @@ public final class DomainGuard {
     private Evaluator compile(int domain) {
         var execution = new Execution(env, null, TableAccess.NONE, new @Nullable Object[0], MEMORY);
         var value = new Expr.Slot(0, 0, domain, -1);
-        return Expressions.compile(
+        return Evaluators.compile(
                 new Expr.CoerceToDomain(value, domain, -1, Expr.Form.IMPLICIT_CAST, 0), execution);
     }
 }

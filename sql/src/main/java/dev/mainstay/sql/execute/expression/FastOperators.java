@@ -29,26 +29,28 @@ final class FastOperators {
         for (var suffix : new String[] {"lt", "eq", "gt", "le", "ge", "ne"}) {
             int accepted = accepted(suffix);
             for (var type : new String[] {"int4", "date_"}) {
-                makers.put(type + suffix, (a, b) -> Comparisons.ints(a, b, accepted));
+                makers.put(type + suffix, (a, b) -> ComparisonEvaluators.ints(a, b, accepted));
             }
             for (var type : new String[] {"int8", "oid", "timestamp_", "time_"}) {
-                makers.put(type + suffix, (a, b) -> Comparisons.longs(a, b, accepted));
+                makers.put(type + suffix, (a, b) -> ComparisonEvaluators.longs(a, b, accepted));
             }
             for (var types : new String[] {"2", "24", "42", "28", "82", "48", "84"}) {
-                makers.put("int" + types + suffix, (a, b) -> Comparisons.numbers(a, b, accepted));
+                makers.put(
+                        "int" + types + suffix,
+                        (a, b) -> ComparisonEvaluators.numbers(a, b, accepted));
             }
         }
         for (var type : new String[] {"text", "name", "nametext", "textname", "char"}) {
-            makers.put(type + "eq", (a, b) -> Comparisons.texts(a, b, true));
-            makers.put(type + "ne", (a, b) -> Comparisons.texts(a, b, false));
+            makers.put(type + "eq", (a, b) -> ComparisonEvaluators.texts(a, b, true));
+            makers.put(type + "ne", (a, b) -> ComparisonEvaluators.texts(a, b, false));
         }
-        makers.put("int4pl", Arithmetic.Add::new);
-        makers.put("int4mi", Arithmetic.Subtract::new);
-        makers.put("int4mul", Arithmetic.Multiply::new);
+        makers.put("int4pl", IntegerArithmetic.Add::new);
+        makers.put("int4mi", IntegerArithmetic.Subtract::new);
+        makers.put("int4mul", IntegerArithmetic.Multiply::new);
         for (var types : new String[] {"8", "48", "84", "28", "82"}) {
-            makers.put("int" + types + "pl", Arithmetic.AddLong::new);
-            makers.put("int" + types + "mi", Arithmetic.SubtractLong::new);
-            makers.put("int" + types + "mul", Arithmetic.MultiplyLong::new);
+            makers.put("int" + types + "pl", IntegerArithmetic.AddLong::new);
+            makers.put("int" + types + "mi", IntegerArithmetic.SubtractLong::new);
+            makers.put("int" + types + "mul", IntegerArithmetic.MultiplyLong::new);
         }
         return makers;
     }

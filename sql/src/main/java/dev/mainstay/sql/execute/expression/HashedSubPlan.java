@@ -1,11 +1,12 @@
 package dev.mainstay.sql.execute.expression;
 
 import dev.mainstay.sql.execute.Evaluator;
-import dev.mainstay.sql.execute.Memory;
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
-import dev.mainstay.sql.function.Operators;
+import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class HashedSubPlan implements Evaluator {
 
     private final SubPlanRows rows;
-    private final Memory memory;
+    private final StatementMemory memory;
     private final Evaluator[] keys;
     private final int[] columns;
     private final KeyTable table;
@@ -25,13 +26,13 @@ final class HashedSubPlan implements Evaluator {
     private final @Nullable Object[] key;
     private long reserved;
 
-    private HashedSubPlan(Expr.SubPlan subPlan, List<Pair> pairs, Compiler compiler) {
+    private HashedSubPlan(Expr.SubPlan subPlan, List<Pair> pairs, ExpressionCompiler compiler) {
         int count = pairs.size();
         rows = new SubPlanRows(subPlan, compiler);
         memory = compiler.execution.memory();
         keys = new Evaluator[count];
         columns = new int[count];
-        var equalities = new Equality[count];
+        var equalities = new HashableEquality[count];
         key = new @Nullable Object[count];
         for (int i = 0; i < count; i++) {
             keys[i] = compiler.compile(pairs.get(i).value());
@@ -43,9 +44,9 @@ final class HashedSubPlan implements Evaluator {
     }
 
     /// `value = column` of the subquery.
-    private record Pair(Expr value, int column, Equality equality) {}
+    private record Pair(Expr value, int column, HashableEquality equality) {}
 
-    static Evaluator compile(Expr.SubPlan subPlan, Compiler compiler) {
+    static Evaluator compile(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
         var pairs = new ArrayList<Pair>();
         return subPlan.kind() == Expr.SubLinkKind.ANY && split(subPlan.test(), pairs)
                 ? new HashedSubPlan(subPlan, pairs, compiler)
@@ -64,14 +65,15 @@ final class HashedSubPlan implements Evaluator {
                 yield true;
             }
             case Expr.OperatorCall call
-                    when call.kind() == 'n' && Operators.get(call.operator()).canHash() -> {
+                    when call.kind() == OperatorForm.PLAIN
+                            && BuiltInOperators.get(call.operator()).canHash() -> {
                 int column = column(call.arguments().get(1));
                 yield column >= 0
                         && pairs.add(
                                 new Pair(
                                         call.arguments().get(0),
                                         column,
-                                        Equality.of(call.operator())));
+                                        HashableEquality.of(call.operator())));
             }
             case null, default -> false;
         };

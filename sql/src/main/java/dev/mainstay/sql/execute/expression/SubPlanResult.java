@@ -14,7 +14,9 @@ final class SubPlanResult implements Evaluator {
     private @Nullable Object result;
 
     SubPlanResult(
-            Expr.SubPlan subPlan, Compiler compiler, Function<Rows, @Nullable Object> summary) {
+            Expr.SubPlan subPlan,
+            ExpressionCompiler compiler,
+            Function<Rows, @Nullable Object> summary) {
         this.rows = new SubPlanRows(subPlan, compiler);
         this.summary = summary;
     }

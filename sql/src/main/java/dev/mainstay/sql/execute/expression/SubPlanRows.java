@@ -1,11 +1,11 @@
 package dev.mainstay.sql.execute.expression;
 
-import dev.mainstay.sql.execute.Dependencies;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.PlanDependencies;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.type.Likeness;
+import dev.mainstay.sql.type.ValueIdentity;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a subquery in an expression, which runs again whenever what it depends on changes.
@@ -15,10 +15,10 @@ final class SubPlanRows {
     private final Execution execution;
     private final Evaluator[] arguments;
     private @Nullable Rows rows;
-    private @Nullable Dependencies dependencies;
+    private @Nullable PlanDependencies dependencies;
     private long clock;
 
-    SubPlanRows(Expr.SubPlan subPlan, Compiler compiler) {
+    SubPlanRows(Expr.SubPlan subPlan, ExpressionCompiler compiler) {
         this.subPlan = subPlan;
         this.execution = compiler.execution;
         this.arguments = compiler.compile(subPlan.arguments());
@@ -30,7 +30,8 @@ final class SubPlanRows {
             int parameter = subPlan.parameters().get(i);
             var value = arguments[i].value(left, right);
             // Else a step inside would give again what it has kept, such as an order by chance.
-            if (subPlan.isVolatile() || !Likeness.isSame(value, execution.parameter(parameter))) {
+            if (subPlan.isVolatile()
+                    || !ValueIdentity.isSame(value, execution.parameter(parameter))) {
                 execution.setParameter(parameter, value);
             }
         }
@@ -38,7 +39,7 @@ final class SubPlanRows {
             return true;
         }
         if (dependencies == null) {
-            dependencies = new Dependencies(execution.subPlan(subPlan.plan()), execution);
+            dependencies = new PlanDependencies(execution.subPlan(subPlan.plan()), execution);
         }
         // Without parameters it runs once, whatever it calls.
         return (arguments.length > 0 || !dependencies.isEmpty())

@@ -2,9 +2,9 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.function.Aggregate;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// Groups of an input that comes in their order, or the one group of all rows.
@@ -71,7 +71,7 @@ final class AggregateRows implements Rows {
     private boolean isSame(@Nullable Object[] a, @Nullable Object[] b) {
         for (int i = 0; i < a.length; i++) {
             var equality = shape.equalities[i];
-            if (equality != null && !Equality.areSame(equality, a[i], b[i])) {
+            if (equality != null && !HashableEquality.areSame(equality, a[i], b[i])) {
                 return false;
             }
         }

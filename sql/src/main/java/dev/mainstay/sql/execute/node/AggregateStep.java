@@ -2,10 +2,10 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.function.Aggregate;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ final class AggregateStep {
 
     private final Execution execution;
     private final Aggregate aggregate;
-    private final Call call;
+    private final CallSite call;
     private final Evaluator filter;
 
     /// The arguments, then what they are sorted by.
@@ -37,16 +37,16 @@ final class AggregateStep {
         this.execution = execution;
         function = call.function();
         isHypothetical = HypotheticalState.isFor(call.function());
-        aggregate = Aggregates.get(call.function(), call.arguments(), execution);
-        this.call = Aggregates.call(call.arguments(), call.type(), execution);
-        filter = Expressions.condition(call.filter(), execution);
-        isStrict = Aggregates.isStrict(call.function());
+        aggregate = AggregateLookup.get(call.function(), call.arguments(), execution);
+        this.call = AggregateLookup.call(call.arguments(), call.type(), execution);
+        filter = Evaluators.condition(call.filter(), execution);
+        isStrict = AggregateLookup.isStrict(call.function());
         isDistinct = call.isDistinct();
-        direct = Expressions.compile(call.direct(), execution);
+        direct = Evaluators.compile(call.direct(), execution);
         arguments = call.arguments().size();
         var all = new ArrayList<>(call.arguments());
         call.order().forEach(key -> all.add(key.expression()));
-        values = Expressions.compile(all, execution);
+        values = Evaluators.compile(all, execution);
         row = new @Nullable Object[values.length];
         order = order(call);
         var result = this.call.resultType();

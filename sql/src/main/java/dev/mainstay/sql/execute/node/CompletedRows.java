@@ -4,7 +4,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.RowStore;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.RowStore;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// One reader of a common table expression, which runs once for all of them.
@@ -12,7 +12,7 @@ final class CteRows implements Rows {
     /// Under which the statement's readers of one plan find each other.
     private record Key(int plan) {}
 
-    private final KeptRows kept;
+    private final SharedRows kept;
     private final RowStore.Reader reader;
     private boolean hasBegun;
 
@@ -21,12 +21,12 @@ final class CteRows implements Rows {
         reader = kept.read();
     }
 
-    static KeptRows kept(int plan, Execution execution) {
+    static SharedRows kept(int plan, Execution execution) {
         return execution.shared(
                 new Key(plan),
-                KeptRows.class,
+                SharedRows.class,
                 () -> {
-                    var made = new KeptRows(execution.subPlan(plan), execution);
+                    var made = new SharedRows(execution.subPlan(plan), execution);
                     execution.onClose(made::close);
                     return made;
                 });

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.Actual;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,7 +28,7 @@ public final class Executor {
     }
 
     private static Rows open(Plan plan, Execution execution) {
-        Actual actual = execution.actual(plan);
+        StepStatistics actual = execution.actual(plan);
         var rows = step(plan, execution);
         return actual == null ? rows : new MeasuredRows(rows, actual);
     }

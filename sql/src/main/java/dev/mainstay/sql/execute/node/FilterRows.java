@@ -1,11 +1,11 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.Actual;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// The input's rows for which a condition holds.
@@ -14,12 +14,12 @@ final class FilterRows implements Rows {
     private final Execution execution;
     private final Rows input;
     private final Evaluator condition;
-    private final @Nullable Actual actual;
+    private final @Nullable StepStatistics actual;
 
     FilterRows(Plan.Filter filter, Execution execution) {
         this.execution = execution;
         input = execution.open(filter.input());
-        condition = Expressions.compile(filter.condition(), execution);
+        condition = Evaluators.compile(filter.condition(), execution);
         actual = execution.actual(filter);
     }
 

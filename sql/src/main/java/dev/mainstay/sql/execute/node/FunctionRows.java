@@ -5,11 +5,12 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.expression.SetEvaluator;
-import dev.mainstay.sql.function.Procedures;
+import dev.mainstay.sql.function.BuiltInProcedures;
 import dev.mainstay.sql.function.RowColumn;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
@@ -45,7 +46,7 @@ final class FunctionRows implements Rows {
         for (int i = 0; i < count; i++) {
             widths[i] = scan.widths().get(i);
             var columns = columns(scan, column, widths[i]);
-            calls[i] = Expressions.compileSet(scan.calls().get(i), columns, execution);
+            calls[i] = Evaluators.compileSet(scan.calls().get(i), columns, execution);
             promised.add(givesAnyRow(scan.calls().get(i)) ? columns : null);
             column += widths[i];
         }
@@ -101,7 +102,7 @@ final class FunctionRows implements Rows {
         if (!(call instanceof Expr.FunctionCall function)) {
             return true;
         }
-        var builtIn = Procedures.of(function.function());
+        var builtIn = BuiltInProcedures.of(function.function());
         return builtIn != null && builtIn.returnType() != Oids.RECORD;
     }
 
@@ -115,7 +116,7 @@ final class FunctionRows implements Rows {
             var given = row.types().get(i);
             var wanted = columns.get(i).type();
             if (given.oid() != wanted.oid()
-                    && plain(given) != (wanted.kind() == 'd' ? 0 : plain(wanted))) {
+                    && plain(given) != (wanted.kind() == TypeKind.DOMAIN ? 0 : plain(wanted))) {
                 throw mismatch(
                         "Returned type %s at ordinal position %d, but query expects %s."
                                 .formatted(
@@ -126,7 +127,7 @@ final class FunctionRows implements Rows {
 
     /// One type for all whose values can stand for each other without a conversion.
     private int plain(PgType type) {
-        if (type.kind() == 'd') {
+        if (type.kind() == TypeKind.DOMAIN) {
             return plain(execution.type(type.base()));
         }
         return type.oid() == Oids.VARCHAR || type.oid() == Oids.UNKNOWN ? Oids.TEXT : type.oid();

@@ -3,8 +3,8 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// All of the input or nothing, by a condition that sees no row.
@@ -17,7 +17,7 @@ final class GateRows implements Rows {
 
     GateRows(Plan.Gate gate, Execution execution) {
         input = execution.open(gate.input());
-        condition = Expressions.compile(gate.condition(), execution);
+        condition = Evaluators.compile(gate.condition(), execution);
     }
 
     @Override

@@ -2,10 +2,10 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.function.Aggregate;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.List;
@@ -21,7 +21,7 @@ final class GroupShape {
     final AggregateStep[] steps;
 
     /// One a key, null for a key that depends on the others.
-    final @Nullable Equality[] equalities;
+    final @Nullable HashableEquality[] equalities;
 
     final List<List<Integer>> sets;
     private final int width;
@@ -30,15 +30,15 @@ final class GroupShape {
         this.execution = execution;
         this.plan = plan;
         width = plan.width();
-        keys = Expressions.compile(plan.keys(), execution);
+        keys = Evaluators.compile(plan.keys(), execution);
         steps = new AggregateStep[plan.aggregates().size()];
         for (int i = 0; i < steps.length; i++) {
             steps[i] = new AggregateStep(plan.aggregates().get(i), execution);
         }
-        equalities = new @Nullable Equality[keys.length];
+        equalities = new @Nullable HashableEquality[keys.length];
         for (int i = 0; i < keys.length; i++) {
             int operator = plan.equalities().get(i);
-            equalities[i] = operator == 0 ? null : Equality.of(operator);
+            equalities[i] = operator == 0 ? null : HashableEquality.of(operator);
         }
         sets =
                 plan.sets().isEmpty()

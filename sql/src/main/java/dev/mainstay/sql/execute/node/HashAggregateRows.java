@@ -2,9 +2,9 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.store.Partitions;
+import dev.mainstay.sql.execute.store.HashPartitions;
 import dev.mainstay.sql.execute.store.SpillFile;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -52,7 +52,7 @@ final class HashAggregateRows implements Rows {
                     return null;
                 }
                 filled.add(new Filled(new HashGroups(shape, more.set(), more.level()), more.set()));
-                fill(Source.of(more.rows()));
+                fill(RowSource.of(more.rows()));
                 more.rows().close();
                 continue;
             }
@@ -64,7 +64,7 @@ final class HashAggregateRows implements Rows {
         }
     }
 
-    private void fill(Source rows) {
+    private void fill(RowSource rows) {
         @Nullable Object[] keys = new @Nullable Object[shape.keys.length];
         for (var row = rows.next(); row != null; row = rows.next()) {
             execution.checkCancelled();
@@ -78,7 +78,7 @@ final class HashAggregateRows implements Rows {
     private void end(Filled done) {
         filled.remove();
         var aside = done.groups().aside();
-        for (int i = 0; aside != null && i < Partitions.count(); i++) {
+        for (int i = 0; aside != null && i < HashPartitions.count(); i++) {
             var rows = aside.take(i);
             if (rows != null) {
                 rest.push(new Rest(rows, done.set(), done.groups().level() + 1));

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.store.HashPartitions;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
-import dev.mainstay.sql.execute.store.Partitions;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.memory.WorkArea;
-import dev.mainstay.sql.type.Footprint;
+import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -36,7 +36,7 @@ final class HashGroups {
     private final @Nullable Object[] key;
     private final boolean[] isTracked;
     private long stateBytes;
-    private @Nullable Partitions aside;
+    private @Nullable HashPartitions aside;
     private int given;
 
     HashGroups(GroupShape shape, List<Integer> set, int level) {
@@ -56,10 +56,10 @@ final class HashGroups {
         }
         open = missing;
         key = new @Nullable Object[compared.length];
-        var equalities = new Equality[compared.length];
+        var equalities = new HashableEquality[compared.length];
         for (int i = 0; i < compared.length; i++) {
             var equality = shape.equalities[compared[i]];
-            equalities[i] = equality == null ? Equality.PLAIN : equality;
+            equalities[i] = equality == null ? HashableEquality.PLAIN : equality;
         }
         table = new KeyTable(equalities);
         isTracked = new boolean[steps.length];
@@ -78,7 +78,7 @@ final class HashGroups {
         if (group < 0) {
             if (isFull()) {
                 if (aside == null) {
-                    aside = new Partitions(level);
+                    aside = new HashPartitions(level);
                 }
                 aside.add(hash, row);
                 return;
@@ -102,7 +102,7 @@ final class HashGroups {
     }
 
     private boolean isFull() {
-        return level < Partitions.MAX_LEVEL && area.isExceededBy(table.bytes() + stateBytes);
+        return level < HashPartitions.MAX_LEVEL && area.isExceededBy(table.bytes() + stateBytes);
     }
 
     /// A set without keys has its one group even where there are no rows.
@@ -121,7 +121,7 @@ final class HashGroups {
         dependentValues.add(rest);
         var begun = GroupShape.begin(steps, row, Math.max(LEAST_SORT_BYTES, limit / SORTS_AT_ONCE));
         states.add(begun);
-        long bytes = BYTES_PER_GROUP + Footprint.of(rest);
+        long bytes = BYTES_PER_GROUP + ValueSize.of(rest);
         for (var state : begun) {
             bytes += state.bytes();
         }
@@ -147,7 +147,7 @@ final class HashGroups {
     }
 
     /// The rows that were put aside, or null if all found room.
-    @Nullable Partitions aside() {
+    @Nullable HashPartitions aside() {
         return aside;
     }
 

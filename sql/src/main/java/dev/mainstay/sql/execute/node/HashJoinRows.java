@@ -1,19 +1,19 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.Actual;
-import dev.mainstay.sql.execute.Dependencies;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.PlanDependencies;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.store.JoinTable;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// A join that looks up the partners of left rows in a hash table of the right ones. What does not
-/// fit into memory is joined in parts, see [JoinParts].
+/// fit into memory is joined in parts, see [HashJoinBatches].
 final class HashJoinRows implements Rows {
 
     private final Plan.HashJoin join;
@@ -21,12 +21,12 @@ final class HashJoinRows implements Rows {
     private final JoinKind kind;
     private final Rows left;
     private final Rows right;
-    private final JoinParts parts;
+    private final HashJoinBatches parts;
     private final JoinTable table;
     private final Evaluator condition;
     private final int leftWidth;
     private final @Nullable Object[] output;
-    private final @Nullable Actual actual;
+    private final @Nullable StepStatistics actual;
 
     /// The present left row, while its partners are given.
     private @Nullable Object @Nullable [] row;
@@ -38,7 +38,7 @@ final class HashJoinRows implements Rows {
     /// Where the search for right rows without a partner goes on, or -1 while left rows come.
     private int unmatched = -1;
 
-    private @Nullable Dependencies dependencies;
+    private @Nullable PlanDependencies dependencies;
     private long clock;
 
     HashJoinRows(Plan.HashJoin join, Execution execution) {
@@ -47,9 +47,9 @@ final class HashJoinRows implements Rows {
         kind = join.kind();
         left = execution.open(join.left());
         right = execution.open(join.right());
-        parts = new JoinParts(join, execution, left::next, right::next);
+        parts = new HashJoinBatches(join, execution, left::next, right::next);
         table = parts.table();
-        condition = Expressions.condition(join.condition(), execution);
+        condition = Evaluators.condition(join.condition(), execution);
         leftWidth = join.left().width();
         output = new @Nullable Object[join.width()];
         actual = execution.actual(join);
@@ -158,7 +158,7 @@ final class HashJoinRows implements Rows {
             return;
         }
         if (dependencies == null) {
-            dependencies = new Dependencies(join.right(), join.rightKeys(), execution);
+            dependencies = new PlanDependencies(join.right(), join.rightKeys(), execution);
         }
         row = null;
         unmatched = -1;

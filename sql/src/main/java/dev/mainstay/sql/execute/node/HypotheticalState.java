@@ -1,10 +1,10 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.function.Aggregate;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,8 @@ final class HypotheticalState implements Aggregate.State {
     private long less;
     private long equal;
 
-    HypotheticalState(int function, Call call, @Nullable Object[] direct, List<RowOrder.Key> keys) {
+    HypotheticalState(
+            int function, CallSite call, @Nullable Object[] direct, List<RowOrder.Key> keys) {
         this.function = function;
         columns = direct.length;
         order = new RowOrder(keys);
@@ -39,9 +40,9 @@ final class HypotheticalState implements Aggregate.State {
         hypothetical = new @Nullable Object[columns * 2];
         System.arraycopy(direct, 0, hypothetical, 0, columns);
         System.arraycopy(direct, 0, hypothetical, columns, columns);
-        var equalities = new Equality[columns];
+        var equalities = new HashableEquality[columns];
         for (int i = 0; i < columns; i++) {
-            equalities[i] = new Equality.OfType(call.argumentType(i));
+            equalities[i] = new HashableEquality.OfType(call.argumentType(i));
         }
         before = new KeyTable(equalities);
     }

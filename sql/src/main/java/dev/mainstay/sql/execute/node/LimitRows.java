@@ -5,9 +5,9 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.store.RowOrder;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// A part of the input by its place, with those behind that tie with the last one if wanted.
@@ -25,8 +25,8 @@ final class LimitRows implements Rows {
     LimitRows(Plan.Limit plan, Execution execution) {
         this.execution = execution;
         input = execution.open(plan.input());
-        offset = Expressions.condition(plan.offset(), execution);
-        limit = Expressions.condition(plan.limit(), execution);
+        offset = Evaluators.condition(plan.offset(), execution);
+        limit = Evaluators.condition(plan.limit(), execution);
         ties = plan.ties().isEmpty() ? null : SortRows.order(plan.ties(), execution);
     }
 

@@ -3,18 +3,18 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.RowStore;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// The input, kept so that it need not run again.
 final class MaterializeRows implements Rows {
 
-    private final KeptRows kept;
+    private final SharedRows kept;
     private final RowStore.Reader reader;
     private boolean hasBegun;
 
     MaterializeRows(Plan.Materialize keep, Execution execution) {
-        kept = new KeptRows(keep.input(), execution);
+        kept = new SharedRows(keep.input(), execution);
         reader = kept.read();
     }
 

@@ -1,20 +1,20 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.Actual;
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.execute.StepStatistics;
 import org.jspecify.annotations.Nullable;
 
 /// A step under EXPLAIN ANALYZE.
 final class MeasuredRows implements Rows {
 
     private final Rows rows;
-    private final Actual actual;
+    private final StepStatistics actual;
     private boolean hasBegun;
     private long nanos;
     private long startupNanos;
     private long count;
 
-    MeasuredRows(Rows rows, Actual actual) {
+    MeasuredRows(Rows rows, StepStatistics actual) {
         this.rows = rows;
         this.actual = actual;
     }

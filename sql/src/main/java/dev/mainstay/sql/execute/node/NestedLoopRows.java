@@ -1,11 +1,11 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.Actual;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class NestedLoopRows implements Rows {
     private final Evaluator condition;
     private final int leftWidth;
     private final @Nullable Object[] output;
-    private final @Nullable Actual actual;
+    private final @Nullable StepStatistics actual;
 
     /// The present left row, while the right side runs.
     private @Nullable Object @Nullable [] row;
@@ -37,9 +37,9 @@ final class NestedLoopRows implements Rows {
         right = execution.open(loop.right());
         parameters = loop.parameters().stream().mapToInt(Plan.Assign::number).toArray();
         values =
-                Expressions.compile(
+                Evaluators.compile(
                         loop.parameters().stream().map(Plan.Assign::value).toList(), execution);
-        condition = Expressions.condition(loop.condition(), execution);
+        condition = Evaluators.condition(loop.condition(), execution);
         leftWidth = loop.left().width();
         output = new @Nullable Object[loop.width()];
         actual = execution.actual(loop);

@@ -3,8 +3,8 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -33,7 +33,7 @@ final class OuterLoopRows implements Rows {
         isFull = loop.kind() == JoinKind.FULL;
         left = execution.open(loop.left());
         right = execution.open(loop.right());
-        condition = Expressions.condition(loop.condition(), execution);
+        condition = Evaluators.condition(loop.condition(), execution);
         leftWidth = loop.left().width();
         output = new @Nullable Object[loop.width()];
     }

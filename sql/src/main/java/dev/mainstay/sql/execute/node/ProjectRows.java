@@ -3,8 +3,8 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// Each input row turned into one of expressions.
@@ -16,7 +16,7 @@ final class ProjectRows implements Rows {
 
     ProjectRows(Plan.Project project, Execution execution) {
         input = execution.open(project.input());
-        expressions = Expressions.compile(project.expressions(), execution);
+        expressions = Evaluators.compile(project.expressions(), execution);
         output = new @Nullable Object[expressions.length];
     }
 

@@ -3,9 +3,9 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.expression.SetEvaluator;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,9 +36,9 @@ final class ProjectSetRows implements Rows {
             open.add(Collections.emptyIterator());
             var expression = project.expressions().get(i);
             if (expression instanceof Expr.FunctionCall call && call.returnsSet()) {
-                sets[i] = Expressions.compileSet(expression, execution);
+                sets[i] = Evaluators.compileSet(expression, execution);
             } else {
-                values[i] = Expressions.compile(expression, execution);
+                values[i] = Evaluators.compile(expression, execution);
             }
         }
     }

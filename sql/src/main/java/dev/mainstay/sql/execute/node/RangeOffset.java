@@ -1,7 +1,8 @@
 package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.kind.FrameMode;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +13,9 @@ final class RangeOffset {
     private final int column;
     private final boolean isDescending;
     private final boolean areNullsFirst;
-    private final Distance distance;
+    private final InRangeComparison distance;
 
-    private RangeOffset(Expr.SortKey key, int column, Distance distance) {
+    private RangeOffset(Expr.SortKey key, int column, InRangeComparison distance) {
         this.column = column;
         isDescending = key.isDescending();
         areNullsFirst = key.areNullsFirst();
@@ -24,7 +25,7 @@ final class RangeOffset {
     /// Null where the frame has no such end.
     static @Nullable RangeOffset of(
             Plan.WindowAgg plan, @Nullable Expr offset, boolean isPreceding, Execution execution) {
-        if (plan.frame().mode() != 'v' || offset == null) {
+        if (plan.frame().mode() != FrameMode.RANGE || offset == null) {
             return null;
         }
         var key = plan.orderBy().getFirst();
@@ -35,7 +36,7 @@ final class RangeOffset {
         return new RangeOffset(
                 key,
                 slot.column(),
-                Distance.of(slot.type(), offset.type(), isSubtracted, execution));
+                InRangeComparison.of(slot.type(), offset.type(), isSubtracted, execution));
     }
 
     /// Whether a row comes before the frame's start.

@@ -2,10 +2,10 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
 import dev.mainstay.sql.execute.store.RowStore;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// WITH RECURSIVE: the first part, then rounds of the second, each over the rows of the last, until
@@ -32,7 +32,7 @@ final class RecursiveRows implements Rows {
         table = WorkTable.of(union.id(), execution);
         first = execution.open(union.first());
         next = execution.open(union.next());
-        seen = union.isAll() ? null : new KeyTable(Equality.of(union.equalities()));
+        seen = union.isAll() ? null : new KeyTable(HashableEquality.of(union.equalities()));
         found = new RowStore(execution.memory().work());
     }
 

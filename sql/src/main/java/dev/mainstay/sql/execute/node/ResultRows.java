@@ -3,8 +3,8 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// One row of expressions without input.
@@ -15,8 +15,8 @@ final class ResultRows implements Rows {
     private boolean isOver;
 
     ResultRows(Plan.Result result, Execution execution) {
-        condition = Expressions.condition(result.condition(), execution);
-        expressions = Expressions.compile(result.expressions(), execution);
+        condition = Evaluators.condition(result.condition(), execution);
+        expressions = Evaluators.compile(result.expressions(), execution);
     }
 
     @Override

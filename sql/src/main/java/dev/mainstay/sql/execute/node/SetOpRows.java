@@ -2,11 +2,12 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.store.Equality;
+import dev.mainstay.sql.execute.store.HashPartitions;
+import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.execute.store.KeyTable;
-import dev.mainstay.sql.execute.store.Partitions;
 import dev.mainstay.sql.execute.store.SpillFile;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.SetOperator;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -34,18 +35,18 @@ final class SetOpRows implements Rows {
     private final Deque<Part> waiting = new ArrayDeque<>();
     private long[] counts = new long[FIRST_SIZE];
     private @Nullable Part present;
-    private Source leftRows = Source.NONE;
+    private RowSource leftRows = RowSource.NONE;
     private int level;
     private boolean hasBegun;
 
     SetOpRows(Plan.SetOp operation, Execution execution) {
         this.execution = execution;
-        isIntersect = operation.kind() == 'i';
+        isIntersect = operation.kind() == SetOperator.INTERSECT;
         isAll = operation.isAll();
         width = operation.width();
         left = execution.open(operation.left());
         right = execution.open(operation.right());
-        table = new KeyTable(Equality.of(operation.equalities()));
+        table = new KeyTable(HashableEquality.of(operation.equalities()));
     }
 
     @Override
@@ -62,7 +63,7 @@ final class SetOpRows implements Rows {
                     return row;
                 }
                 if (!isAll && !isIntersect && isFull()) {
-                    split(Source.NONE);
+                    split(RowSource.NONE);
                 }
             }
         } while (advance());
@@ -70,7 +71,7 @@ final class SetOpRows implements Rows {
     }
 
     private boolean isFull() {
-        return table.bytes() > execution.memory().work() * 2 && level < Partitions.MAX_LEVEL;
+        return table.bytes() > execution.memory().work() * 2 && level < HashPartitions.MAX_LEVEL;
     }
 
     private void count(@Nullable Object[] row, long times) {
@@ -106,9 +107,9 @@ final class SetOpRows implements Rows {
     /// Puts the table and all rows that are to come into files.
     ///
     /// @param moreRight right rows that are not in the table yet
-    private void split(Source moreRight) {
-        try (var lefts = new Partitions(level);
-                var rights = new Partitions(level)) {
+    private void split(RowSource moreRight) {
+        try (var lefts = new HashPartitions(level);
+                var rights = new HashPartitions(level)) {
             for (int i = 0; i < table.size(); i++) {
                 put(table.key(i), counts[i], rights);
             }
@@ -119,15 +120,15 @@ final class SetOpRows implements Rows {
                 execution.checkCancelled();
                 lefts.add(table.hash(row), row);
             }
-            for (int i = 0; i < Partitions.count(); i++) {
+            for (int i = 0; i < HashPartitions.count(); i++) {
                 waiting.push(new Part(lefts.take(i), rights.take(i), level + 1));
             }
         }
-        leftRows = Source.NONE;
+        leftRows = RowSource.NONE;
         clear();
     }
 
-    private void put(@Nullable Object[] row, long times, Partitions into) {
+    private void put(@Nullable Object[] row, long times, HashPartitions into) {
         execution.checkCancelled();
         @Nullable Object[] counted = Arrays.copyOf(row, width + 1);
         counted[width] = times;
@@ -142,8 +143,8 @@ final class SetOpRows implements Rows {
             if (part.left() != null) {
                 clear();
                 level = part.level();
-                leftRows = Source.of(part.left());
-                fill(Source.of(part.right()));
+                leftRows = RowSource.of(part.left());
+                fill(RowSource.of(part.right()));
                 return true;
             }
             closePresent();
@@ -151,7 +152,7 @@ final class SetOpRows implements Rows {
         return false;
     }
 
-    private void fill(Source rows) {
+    private void fill(RowSource rows) {
         for (var row = rows.next(); row != null; row = rows.next()) {
             count(row, times(row));
             if (isFull()) {
@@ -202,7 +203,7 @@ final class SetOpRows implements Rows {
         waiting.clear();
         clear();
         level = 0;
-        leftRows = Source.NONE;
+        leftRows = RowSource.NONE;
     }
 
     @Override

@@ -1,14 +1,14 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.execute.Actual;
-import dev.mainstay.sql.execute.Dependencies;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.PlanDependencies;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
+import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.execute.store.RowSorter;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +24,9 @@ final class SortRows implements Rows {
     private final Rows input;
     private final RowOrder order;
     private final Evaluator top;
-    private final @Nullable Actual actual;
+    private final @Nullable StepStatistics actual;
     private @Nullable RowSorter sorted;
-    private @Nullable Dependencies dependencies;
+    private @Nullable PlanDependencies dependencies;
     private boolean isStale;
     private long clock;
 
@@ -35,7 +35,7 @@ final class SortRows implements Rows {
         this.execution = execution;
         input = execution.open(sort.input());
         order = order(sort.keys(), execution);
-        top = Expressions.condition(sort.top(), execution);
+        top = Evaluators.condition(sort.top(), execution);
         actual = execution.actual(sort);
     }
 
@@ -104,7 +104,7 @@ final class SortRows implements Rows {
             return;
         }
         if (dependencies == null) {
-            dependencies = new Dependencies(sort, execution);
+            dependencies = new PlanDependencies(sort, execution);
         }
         if (dependencies.haveChangedSince(clock)) {
             sorted.close();

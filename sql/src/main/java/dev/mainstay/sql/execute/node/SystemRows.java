@@ -3,9 +3,8 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.SystemTables;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
@@ -30,8 +29,8 @@ final class SystemRows implements Rows {
     SystemRows(Plan.SystemScan scan, Execution execution) {
         this.scan = scan;
         this.execution = execution;
-        condition = Expressions.condition(scan.filter(), execution);
-        pins = Expressions.compile(scan.pins().stream().map(Plan.Pin::value).toList(), execution);
+        condition = Evaluators.condition(scan.filter(), execution);
+        pins = Evaluators.compile(scan.pins().stream().map(Plan.Pin::value).toList(), execution);
         output = new @Nullable Object[scan.width()];
     }
 
@@ -58,11 +57,7 @@ final class SystemRows implements Rows {
                     scan.pins().get(i).attribute(),
                     pins[i].value(Evaluator.NO_ROW, Evaluator.NO_ROW));
         }
-        var begun =
-                execution
-                        .env()
-                        .service(SystemTables.class)
-                        .rows(scan.relation(), values, execution.env());
+        var begun = execution.env().engine().systemTables().rows(scan.relation(), values);
         source = begun;
         return begun;
     }

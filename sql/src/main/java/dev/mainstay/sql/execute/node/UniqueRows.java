@@ -2,8 +2,8 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.store.Equality;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.store.HashableEquality;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// The input without rows that equal the one before in some columns.
@@ -12,14 +12,14 @@ final class UniqueRows implements Rows {
     private final Execution execution;
     private final Rows input;
     private final int[] columns;
-    private final Equality[] equalities;
+    private final HashableEquality[] equalities;
     private @Nullable Object @Nullable [] last;
 
     UniqueRows(Plan.Unique unique, Execution execution) {
         this.execution = execution;
         input = execution.open(unique.input());
         columns = unique.columns();
-        equalities = Equality.of(unique.equalities());
+        equalities = HashableEquality.of(unique.equalities());
     }
 
     @Override
@@ -36,7 +36,7 @@ final class UniqueRows implements Rows {
 
     private boolean isEqual(@Nullable Object[] a, @Nullable Object[] b) {
         for (int i = 0; i < columns.length; i++) {
-            if (!Equality.areSame(equalities[i], a[columns[i]], b[columns[i]])) {
+            if (!HashableEquality.areSame(equalities[i], a[columns[i]], b[columns[i]])) {
                 return false;
             }
         }

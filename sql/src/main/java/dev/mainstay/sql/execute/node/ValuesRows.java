@@ -3,8 +3,8 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a VALUES list. Each is compiled when its turn comes: most are used once.
@@ -27,7 +27,7 @@ final class ValuesRows implements Rows {
             return null;
         }
         execution.checkCancelled();
-        var row = Expressions.compile(scan.rows().get(at++), execution);
+        var row = Evaluators.compile(scan.rows().get(at++), execution);
         return ProjectRows.fill(output, row, Evaluator.NO_ROW);
     }
 

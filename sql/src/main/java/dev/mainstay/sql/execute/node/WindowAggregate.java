@@ -2,7 +2,9 @@ package dev.mainstay.sql.execute.node;
 
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.function.Aggregate;
-import dev.mainstay.sql.function.Routines;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.FrameExclusion;
+import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.List;
@@ -55,7 +57,8 @@ final class WindowAggregate implements WindowFunction {
     private static boolean isVolatile(Expr expression, Execution execution) {
         return switch (expression) {
             case Expr.FunctionCall call ->
-                    Routines.get(execution.catalog(), call.function()).volatility() == 'v';
+                    ProcedureCatalog.get(execution.catalog(), call.function()).volatility()
+                            == Volatility.VOLATILE;
             case Expr.SubPlan subPlan -> subPlan.isVolatile();
             case Expr.NextValue _ -> true;
             default -> false;
@@ -64,7 +67,7 @@ final class WindowAggregate implements WindowFunction {
 
     @Override
     public @Nullable Object value(long row) {
-        if (frame.exclusion() != 'n') {
+        if (frame.exclusion() != FrameExclusion.NO_OTHERS) {
             return alone(row);
         }
         if (row == 0) {
@@ -114,7 +117,7 @@ final class WindowAggregate implements WindowFunction {
 
     @Override
     public long needsFrom(long row) {
-        return frame.isFixedAtStart() && frame.exclusion() == 'n'
+        return frame.isFixedAtStart() && frame.exclusion() == FrameExclusion.NO_OTHERS
                 ? Math.min(row, to)
                 : Math.min(row, frame.start());
     }

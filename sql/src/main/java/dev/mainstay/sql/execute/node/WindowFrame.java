@@ -4,8 +4,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.FrameBound;
+import dev.mainstay.sql.kind.FrameExclusion;
+import dev.mainstay.sql.kind.FrameMode;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import org.jspecify.annotations.Nullable;
 
@@ -38,17 +41,27 @@ final class WindowFrame {
         this.partition = partition;
         this.peers = peers;
         window = plan.frame();
-        startOffset = Expressions.condition(window.startOffset(), execution);
-        endOffset = Expressions.condition(window.endOffset(), execution);
-        startRange = RangeOffset.of(plan, window.startOffset(), window.start() == 'p', execution);
-        endRange = RangeOffset.of(plan, window.endOffset(), window.end() == 'p', execution);
+        startOffset = Evaluators.condition(window.startOffset(), execution);
+        endOffset = Evaluators.condition(window.endOffset(), execution);
+        startRange =
+                RangeOffset.of(
+                        plan,
+                        window.startOffset(),
+                        window.start() == FrameBound.OFFSET_PRECEDING,
+                        execution);
+        endRange =
+                RangeOffset.of(
+                        plan,
+                        window.endOffset(),
+                        window.end() == FrameBound.OFFSET_PRECEDING,
+                        execution);
     }
 
     boolean isFixedAtStart() {
-        return window.start() == 'u';
+        return window.start() == FrameBound.UNBOUNDED_PRECEDING;
     }
 
-    char exclusion() {
+    FrameExclusion exclusion() {
         return window.exclusion();
     }
 
@@ -69,10 +82,10 @@ final class WindowFrame {
     /// Whether EXCLUDE leaves out a row of the frame.
     boolean isExcluded(long number) {
         return switch (window.exclusion()) {
-            case 'c' -> number == row;
-            case 'g' -> number >= peers.start() && number < peers.end();
-            case 't' -> number != row && number >= peers.start() && number < peers.end();
-            default -> false;
+            case CURRENT_ROW -> number == row;
+            case GROUP -> number >= peers.start() && number < peers.end();
+            case TIES -> number != row && number >= peers.start() && number < peers.end();
+            case NO_OTHERS -> false;
         };
     }
 
@@ -91,15 +104,17 @@ final class WindowFrame {
         }
         start =
                 switch (window.start()) {
-                    case 'u' -> 0;
-                    case 'c' -> window.mode() == 'r' ? present : peers.start();
-                    default -> moveStart(window.start() == 'p' ? -1 : 1);
+                    case UNBOUNDED_PRECEDING -> 0;
+                    case CURRENT_ROW -> window.mode() == FrameMode.ROWS ? present : peers.start();
+                    case OFFSET_PRECEDING, OFFSET_FOLLOWING, UNBOUNDED_FOLLOWING ->
+                            moveStart(window.start() == FrameBound.OFFSET_PRECEDING ? -1 : 1);
                 };
         end =
                 switch (window.end()) {
-                    case 'v' -> partition.size();
-                    case 'c' -> window.mode() == 'r' ? present + 1 : peers.end();
-                    default -> moveEnd(window.end() == 'p' ? -1 : 1);
+                    case UNBOUNDED_FOLLOWING -> partition.size();
+                    case CURRENT_ROW -> window.mode() == FrameMode.ROWS ? present + 1 : peers.end();
+                    case UNBOUNDED_PRECEDING, OFFSET_PRECEDING, OFFSET_FOLLOWING ->
+                            moveEnd(window.end() == FrameBound.OFFSET_PRECEDING ? -1 : 1);
                 };
     }
 
@@ -112,7 +127,9 @@ final class WindowFrame {
             throw new SqlException(
                     SqlState.NULL_VALUE_NOT_ALLOWED, "frame " + which + " offset must not be null");
         }
-        if (window.mode() != 'v' && value instanceof Number count && count.longValue() < 0) {
+        if (window.mode() != FrameMode.RANGE
+                && value instanceof Number count
+                && count.longValue() < 0) {
             throw new SqlException(
                     SqlState.INVALID_PRECEDING_OR_FOLLOWING_SIZE,
                     "frame " + which + " offset must not be negative");
@@ -127,8 +144,8 @@ final class WindowFrame {
 
     private long moveStart(int sign) {
         return switch (window.mode()) {
-            case 'r' -> clamp(row + sign * count(from));
-            case 'g' -> {
+            case ROWS -> clamp(row + sign * count(from));
+            case GROUPS -> {
                 long wanted = peers.number() + sign * count(from);
                 long at = start;
                 while (startGroup < wanted && partition.has(at)) {
@@ -137,7 +154,7 @@ final class WindowFrame {
                 }
                 yield at;
             }
-            default -> {
+            case RANGE -> {
                 long at = start;
                 while (startRange != null
                         && partition.has(at)
@@ -151,8 +168,8 @@ final class WindowFrame {
 
     private long moveEnd(int sign) {
         return switch (window.mode()) {
-            case 'r' -> clamp(row + sign * count(to) + 1);
-            case 'g' -> {
+            case ROWS -> clamp(row + sign * count(to) + 1);
+            case GROUPS -> {
                 long wanted = peers.number() + sign * count(to);
                 long at = end;
                 while (endGroup <= wanted && partition.has(at)) {
@@ -161,7 +178,7 @@ final class WindowFrame {
                 }
                 yield at;
             }
-            default -> {
+            case RANGE -> {
                 long at = end;
                 while (endRange != null
                         && partition.has(at)

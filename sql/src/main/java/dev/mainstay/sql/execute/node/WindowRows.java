@@ -3,9 +3,9 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
-import dev.mainstay.sql.execute.expression.Expressions;
-import dev.mainstay.sql.function.Procedures;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import org.jspecify.annotations.Nullable;
 
@@ -50,14 +50,14 @@ final class WindowRows implements Rows {
             isFrameUsed = true;
             return new WindowAggregate(call, partition, frame, execution);
         }
-        var procedure = Procedures.get(call.function());
-        var arguments = Expressions.compile(call.arguments(), execution);
+        var procedure = BuiltInProcedures.get(call.function());
+        var arguments = Evaluators.compile(call.arguments(), execution);
         var ranking = RankFunctions.of(procedure.source(), arguments, partition, peers);
         if (ranking != null) {
             return ranking;
         }
-        var value = ValueFunctions.of(procedure.source(), arguments, partition, frame);
-        isFrameUsed |= ValueFunctions.isInFrame(value);
+        var value = WindowValueFunctions.of(procedure.source(), arguments, partition, frame);
+        isFrameUsed |= WindowValueFunctions.isInFrame(value);
         if (value == null) {
             throw SqlException.unsupported("window function " + procedure.name());
         }

@@ -3,7 +3,7 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.store.RowStore;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
 /// The reference of a recursive query to itself.

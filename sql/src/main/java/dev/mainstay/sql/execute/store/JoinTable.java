@@ -1,6 +1,6 @@
 package dev.mainstay.sql.execute.store;
 
-import dev.mainstay.sql.type.Footprint;
+import dev.mainstay.sql.type.ValueSize;
 import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public final class JoinTable {
             next = Arrays.copyOf(next, size * 2);
         }
         rows[size] = row.clone();
-        bytes += BYTES_PER_ROW + Footprint.of(row);
+        bytes += BYTES_PER_ROW + ValueSize.of(row);
         next[size] = -1;
         if (key != null) {
             chain(key);

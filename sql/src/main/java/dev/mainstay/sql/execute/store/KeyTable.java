@@ -1,6 +1,6 @@
 package dev.mainstay.sql.execute.store;
 
-import dev.mainstay.sql.type.Footprint;
+import dev.mainstay.sql.type.ValueSize;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ public final class KeyTable {
     private static final int BYTES_PER_KEY = 16;
     private static final int BYTES_PER_VALUE = 4;
 
-    private final Equality[] equalities;
+    private final HashableEquality[] equalities;
     private final int width;
     private int[] buckets = new int[FIRST_SIZE * 2];
     private int[] next = new int[FIRST_SIZE];
@@ -25,7 +25,7 @@ public final class KeyTable {
     private int size;
     private long bytes;
 
-    public KeyTable(Equality[] equalities) {
+    public KeyTable(HashableEquality[] equalities) {
         this.equalities = equalities;
         width = equalities.length;
         values = new @Nullable Object[FIRST_SIZE * width];
@@ -86,7 +86,7 @@ public final class KeyTable {
         int bucket = hash & (buckets.length - 1);
         for (int i = 0; i < width; i++) {
             values[size * width + i] = key[i];
-            bytes += BYTES_PER_VALUE + Footprint.of(key[i]);
+            bytes += BYTES_PER_VALUE + ValueSize.of(key[i]);
         }
         hashes[size] = hash;
         next[size] = buckets[bucket];
@@ -127,7 +127,7 @@ public final class KeyTable {
 
     private boolean isEqual(int start, @Nullable Object[] key) {
         for (int i = 0; i < equalities.length; i++) {
-            if (!Equality.areSame(equalities[i], values[start + i], key[i])) {
+            if (!HashableEquality.areSame(equalities[i], values[start + i], key[i])) {
                 return false;
             }
         }

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.execute.store;
 
-import dev.mainstay.sql.memory.Growth;
+import dev.mainstay.sql.memory.GrowthCheck;
 import dev.mainstay.sql.memory.WorkArea;
-import dev.mainstay.sql.type.Footprint;
+import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class RowBuffer implements AutoCloseable {
     private final WorkArea area;
 
     /// For what stays on the heap because it is in use, however much it is.
-    private final Growth room = new Growth();
+    private final GrowthCheck room = new GrowthCheck();
 
     private final List<@Nullable Chunk> chunks = new ArrayList<>();
     private @Nullable SpillFile file;
@@ -67,7 +67,7 @@ public final class RowBuffer implements AutoCloseable {
             chunks.add(chunk);
             loaded++;
         }
-        long added = Footprint.of(row);
+        long added = ValueSize.of(row);
         load(chunk)[chunk.count++] = row;
         chunk.bytes += added;
         bytes += added;

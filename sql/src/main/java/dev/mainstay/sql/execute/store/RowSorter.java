@@ -1,7 +1,7 @@
 package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.memory.WorkArea;
-import dev.mainstay.sql.type.Footprint;
+import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -54,7 +54,7 @@ public final class RowSorter implements AutoCloseable {
         }
         var copy = row.clone();
         rows[size++] = copy;
-        bytes += Footprint.of(copy);
+        bytes += ValueSize.of(copy);
         if (area.isExceededBy(bytes)) {
             spill();
         }
@@ -78,7 +78,7 @@ public final class RowSorter implements AutoCloseable {
         last = rows[kept - 1];
         bytes = 0;
         for (int i = 0; i < size; i++) {
-            bytes += Footprint.of(rows[i]);
+            bytes += ValueSize.of(rows[i]);
         }
     }
 

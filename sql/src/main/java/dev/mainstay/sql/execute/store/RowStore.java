@@ -1,7 +1,7 @@
 package dev.mainstay.sql.execute.store;
 
 import dev.mainstay.sql.memory.WorkArea;
-import dev.mainstay.sql.type.Footprint;
+import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ public final class RowStore implements AutoCloseable {
     public void add(@Nullable Object[] row) {
         size++;
         if (file == null) {
-            bytes += Footprint.of(row);
+            bytes += ValueSize.of(row);
             if (first.isEmpty() || !area.isExceededBy(bytes)) {
                 first.add(row.clone());
                 return;

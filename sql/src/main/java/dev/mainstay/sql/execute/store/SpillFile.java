@@ -21,8 +21,8 @@ public final class SpillFile implements AutoCloseable {
     private static final LongAdder FILES = new LongAdder();
     private static final LongAdder BYTES = new LongAdder();
 
-    private final Interned interned = new Interned();
-    private final Packer packer = new Packer(interned);
+    private final InternedObjects interned = new InternedObjects();
+    private final SpillWriter packer = new SpillWriter(interned);
     private final ByteBuffer length = ByteBuffer.allocate(LENGTH_BYTES);
     private @Nullable FileChannel file;
     private ByteBuffer pending = ByteBuffer.allocate(BLOCK);
@@ -109,7 +109,7 @@ public final class SpillFile implements AutoCloseable {
     /// A place in the file that moves from row to row.
     public final class Reader {
 
-        private final Unpacker unpacker = new Unpacker(interned);
+        private final SpillReader unpacker = new SpillReader(interned);
         private byte[] block = {};
         private long blockStart;
         private int blockLength;

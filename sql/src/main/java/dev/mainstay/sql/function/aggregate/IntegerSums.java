@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.aggregate;
 
-import static dev.mainstay.sql.function.Arguments.integer;
+import static dev.mainstay.sql.function.StrictArguments.integer;
 
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.number.Width;
+import dev.mainstay.sql.function.number.IntegerWidth;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ final class IntegerSums {
             return switch (result) {
                 case BIGINT -> {
                     if (high != low >> 63) {
-                        throw Width.INT8.outOfRange();
+                        throw IntegerWidth.INT8.outOfRange();
                     }
                     yield low;
                 }

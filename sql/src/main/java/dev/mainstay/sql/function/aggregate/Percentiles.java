@@ -1,13 +1,13 @@
 package dev.mainstay.sql.function.aggregate;
 
-import static dev.mainstay.sql.function.Arguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.float8;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Formats;
@@ -36,13 +36,13 @@ final class Percentiles {
     /// The value that is there most often; the first of several.
     private static final class Mode implements Aggregate.State {
 
-        private final Call call;
+        private final CallSite call;
         private @Nullable Object best;
         private long bestCount;
         private @Nullable Object last;
         private long lastCount;
 
-        Mode(Call call) {
+        Mode(CallSite call) {
             this.call = call;
         }
 
@@ -68,11 +68,11 @@ final class Percentiles {
 
     private static final class Percentile implements Aggregate.State {
 
-        private final Call call;
+        private final CallSite call;
         private final boolean isContinuous;
         private final List<Object> values = new CheckedList<>();
 
-        Percentile(Call call, boolean isContinuous) {
+        Percentile(CallSite call, boolean isContinuous) {
             this.call = call;
             this.isContinuous = isContinuous;
         }

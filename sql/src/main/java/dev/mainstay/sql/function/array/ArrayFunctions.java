@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.array;
 
-import static dev.mainstay.sql.function.Arguments.array;
-import static dev.mainstay.sql.function.Arguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.array;
+import static dev.mainstay.sql.function.StrictArguments.int4;
 
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.ArrayCodec;

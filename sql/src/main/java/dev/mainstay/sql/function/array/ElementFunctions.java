@@ -1,17 +1,17 @@
 package dev.mainstay.sql.function.array;
 
-import static dev.mainstay.sql.function.Arguments.array;
+import static dev.mainstay.sql.function.StrictArguments.array;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
-import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.sql.type.ValueLimit;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +122,7 @@ public final class ElementFunctions {
     }
 
     private static PgArray fill(
-            Call call,
+            CallSite call,
             @Nullable Object value,
             @Nullable PgArray dimensions,
             @Nullable PgArray bounds,
@@ -149,7 +149,7 @@ public final class ElementFunctions {
             }
             size *= length;
         }
-        Room.check(8 * size);
+        ValueLimit.check(8 * size);
         var type = ((ArrayCodec) call.resultType().codec()).element();
         @Nullable Object[] elements = new @Nullable Object[(int) size];
         Arrays.fill(elements, value);

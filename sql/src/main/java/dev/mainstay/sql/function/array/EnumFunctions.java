@@ -3,7 +3,7 @@ package dev.mainstay.sql.function.array;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.EnumValue;
 import dev.mainstay.sql.type.PgArray;
@@ -30,7 +30,7 @@ public final class EnumFunctions {
                 .compareTo((EnumValue) Objects.requireNonNull(b));
     }
 
-    private static List<EnumValue> labels(Call call) {
+    private static List<EnumValue> labels(CallSite call) {
         var type = call.argumentType(0);
         var labels = call.env().catalog().labels(type.oid());
         if (labels.isEmpty()) {
@@ -41,7 +41,7 @@ public final class EnumFunctions {
         return labels;
     }
 
-    private static PgArray range(Call call, @Nullable EnumValue from, @Nullable EnumValue to) {
+    private static PgArray range(CallSite call, @Nullable EnumValue from, @Nullable EnumValue to) {
         var found =
                 labels(call).stream()
                         .filter(label -> from == null || label.compareTo(from) >= 0)

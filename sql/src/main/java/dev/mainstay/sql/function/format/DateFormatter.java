@@ -9,8 +9,8 @@ import dev.mainstay.sql.function.format.DateTemplate.Ordinal;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.calendar.IsoWeek;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Parts;
+import dev.mainstay.sql.type.time.DateTimeParts;
+import dev.mainstay.sql.type.time.Timestamps;
 import java.util.Locale;
 
 /// Writes timestamps and intervals by a template. One object a value.
@@ -41,7 +41,7 @@ final class DateFormatter {
     /// @param zone its abbreviation; empty for none
     static String timestamp(long timestamp, int offset, String zone, String template) {
         var formatter = new DateFormatter(false);
-        var parts = Parts.of(timestamp);
+        var parts = DateTimeParts.of(timestamp);
         formatter.year = parts.year;
         formatter.month = parts.month;
         formatter.day = parts.day;
@@ -65,10 +65,10 @@ final class DateFormatter {
     }
 
     private void time(long time) {
-        hour = time / Moments.HOUR;
-        minute = (int) (time / Moments.MINUTE % 60);
-        second = (int) (time / Moments.SECOND % 60);
-        micros = (int) (time % Moments.SECOND);
+        hour = time / Timestamps.HOUR;
+        minute = (int) (time / Timestamps.MINUTE % 60);
+        second = (int) (time / Timestamps.SECOND % 60);
+        micros = (int) (time % Timestamps.SECOND);
     }
 
     private String write(DateTemplate template) {
@@ -81,7 +81,7 @@ final class DateFormatter {
             int from = out.length();
             field(node, pattern);
             if (node.ordinal() != Ordinal.NONE && out.length() > from) {
-                var ending = Names.ordinal(out.substring(from));
+                var ending = CalendarNames.ordinal(out.substring(from));
                 boolean isUpper = node.ordinal() == Ordinal.UPPER;
                 out.append(isUpper ? ending.toUpperCase(Locale.ROOT) : ending);
             }
@@ -143,20 +143,20 @@ final class DateFormatter {
                 checkDate();
                 if (month != 0) {
                     boolean isShort = pattern.field() == Field.SHORT_MONTH_NAME;
-                    var names = isShort ? Names.SHORT_MONTHS : Names.MONTHS;
+                    var names = isShort ? CalendarNames.SHORT_MONTHS : CalendarNames.MONTHS;
                     padded(pattern, names[month - 1], isFilled || isShort ? 0 : NAME_WIDTH);
                 }
             }
             case DAY_NAME, SHORT_DAY_NAME -> {
                 checkDate();
                 boolean isShort = pattern.field() == Field.SHORT_DAY_NAME;
-                var names = isShort ? Names.SHORT_DAYS : Names.DAYS;
+                var names = isShort ? CalendarNames.SHORT_DAYS : CalendarNames.DAYS;
                 int weekday = Julian.dayOfWeek(julianDay);
                 padded(pattern, names[weekday], isFilled || isShort ? 0 : NAME_WIDTH);
             }
             case ROMAN_MONTH -> {
                 if (month != 0 || year != 0) {
-                    padded(pattern, Names.ROMAN_MONTHS[romanIndex()], isFilled ? 0 : 4);
+                    padded(pattern, CalendarNames.ROMAN_MONTHS[romanIndex()], isFilled ? 0 : 4);
                 }
             }
             case YEAR, ISO_YEAR, YEAR_WITH_COMMA, CENTURY -> year(pattern, isFilled);
@@ -241,7 +241,7 @@ final class DateFormatter {
 
     private void name(DatePattern pattern, String text) {
         out.append(
-                Names.cased(
+                CalendarNames.cased(
                         text,
                         pattern.letters() == DatePattern.Case.LOWER
                                 ? DatePattern.Case.LOWER
@@ -249,7 +249,7 @@ final class DateFormatter {
     }
 
     private void padded(DatePattern pattern, String name, int width) {
-        var text = Names.cased(name, pattern.letters());
+        var text = CalendarNames.cased(name, pattern.letters());
         out.append(text).repeat(' ', Math.max(0, width - text.length()));
     }
 

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.function.format;
 
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Interval;
-import dev.mainstay.sql.type.time.Moments;
+import dev.mainstay.sql.type.time.Timestamps;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -35,18 +35,18 @@ final class DateFunctions {
     }
 
     private static @Nullable String timestamp(long timestamp, String template) {
-        return template.isEmpty() || !Moments.isFinite(timestamp)
+        return template.isEmpty() || !Timestamps.isFinite(timestamp)
                 ? null
                 : DateFormatter.timestamp(timestamp, 0, "", template);
     }
 
-    private static @Nullable String timestampTz(Call call, long timestamp, String template) {
-        if (template.isEmpty() || !Moments.isFinite(timestamp)) {
+    private static @Nullable String timestampTz(CallSite call, long timestamp, String template) {
+        if (template.isEmpty() || !Timestamps.isFinite(timestamp)) {
             return null;
         }
-        var span = Moments.span(call.env().formats().timeZone(), timestamp);
+        var span = Timestamps.span(call.env().formats().timeZone(), timestamp);
         return DateFormatter.timestamp(
-                timestamp + span.offset() * Moments.SECOND,
+                timestamp + span.offset() * Timestamps.SECOND,
                 span.offset(),
                 span.abbreviation(),
                 template);

@@ -135,11 +135,13 @@ final class DateScanner {
             case AM -> found.afternoon(word(pattern, "AM", "PM"), pattern);
             case AD_DOTTED -> found.era(word(pattern, "A.D.", "B.C."), pattern);
             case AD -> found.era(word(pattern, "AD", "BC"), pattern);
-            case MONTH_NAME -> found.month(word(pattern, Names.MONTHS) + 1, pattern);
-            case SHORT_MONTH_NAME -> found.month(word(pattern, Names.SHORT_MONTHS) + 1, pattern);
-            case ROMAN_MONTH -> found.month(12 - word(pattern, Names.ROMAN_MONTHS), pattern);
-            case DAY_NAME -> found.weekday(word(pattern, Names.DAYS), pattern);
-            case SHORT_DAY_NAME -> found.weekday(word(pattern, Names.SHORT_DAYS), pattern);
+            case MONTH_NAME -> found.month(word(pattern, CalendarNames.MONTHS) + 1, pattern);
+            case SHORT_MONTH_NAME ->
+                    found.month(word(pattern, CalendarNames.SHORT_MONTHS) + 1, pattern);
+            case ROMAN_MONTH ->
+                    found.month(12 - word(pattern, CalendarNames.ROMAN_MONTHS), pattern);
+            case DAY_NAME -> found.weekday(word(pattern, CalendarNames.DAYS), pattern);
+            case SHORT_DAY_NAME -> found.weekday(word(pattern, CalendarNames.SHORT_DAYS), pattern);
             case HOUR12, HOUR24 -> found.hour(number(index, 2), pattern);
             case ISO_DAY_OF_WEEK -> found.isoWeekday(number(index, 1), pattern);
             case ISO_DAY_OF_YEAR -> found.dayOfYear(number(index, 3), pattern);

@@ -108,7 +108,7 @@ final class NumberFormatter {
             case CURRENCY -> out.append(' ');
             case ORDINAL -> {
                 if (digits.charAt(0) != '#' && !isNegative && !template.hasPoint) {
-                    var ending = Names.ordinal(digits);
+                    var ending = CalendarNames.ordinal(digits);
                     out.append(node.isLower() ? ending : ending.toUpperCase(Locale.ROOT));
                 }
             }

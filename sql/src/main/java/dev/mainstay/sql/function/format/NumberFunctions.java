@@ -1,11 +1,11 @@
 package dev.mainstay.sql.function.format;
 
-import static dev.mainstay.sql.function.Arguments.float4;
-import static dev.mainstay.sql.function.Arguments.float8;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.numeric;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.float4;
+import static dev.mainstay.sql.function.StrictArguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.numeric;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -39,7 +39,8 @@ final class NumberFunctions {
     private static String integer(long value, String format, RoundingMode mode) {
         var template = NumberTemplate.of(format);
         if (template.isRoman) {
-            return NumberFormatter.roman(template, Names.roman(toInt4(BigDecimal.valueOf(value))));
+            return NumberFormatter.roman(
+                    template, CalendarNames.roman(toInt4(BigDecimal.valueOf(value))));
         }
         return write(template, BigDecimal.valueOf(value), template.after, mode);
     }
@@ -66,7 +67,7 @@ final class NumberFunctions {
         }
         var exact = value.toBigDecimal();
         if (template.isRoman) {
-            return NumberFormatter.roman(template, Names.roman(toInt4(exact)));
+            return NumberFormatter.roman(template, CalendarNames.roman(toInt4(exact)));
         }
         return write(template, exact, template.after, RoundingMode.HALF_UP);
     }
@@ -74,7 +75,7 @@ final class NumberFunctions {
     private static String real(double value, String format, int significant) {
         var template = NumberTemplate.of(format);
         if (template.isRoman) {
-            return NumberFormatter.roman(template, Names.roman((int) Math.rint(value)));
+            return NumberFormatter.roman(template, CalendarNames.roman((int) Math.rint(value)));
         }
         if (Double.isNaN(value) || Double.isInfinite(value)) {
             var name = Double.isNaN(value) ? "NaN" : "Infinity";

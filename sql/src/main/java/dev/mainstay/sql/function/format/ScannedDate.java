@@ -7,9 +7,9 @@ import dev.mainstay.sql.function.format.DatePattern.Field;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.IsoWeek;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Parts;
-import dev.mainstay.sql.type.time.Precision;
+import dev.mainstay.sql.type.time.DateTimeParts;
+import dev.mainstay.sql.type.time.SecondsPrecision;
+import dev.mainstay.sql.type.time.Timestamps;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -131,7 +131,7 @@ final class ScannedDate {
         var parts = parts(input);
         if (Julian.isValid(parts.year, parts.month)) {
             int date = parts.julianDay() - Julian.EPOCH;
-            if (Moments.isValidDate(date)) {
+            if (Timestamps.isValidDate(date)) {
                 return date;
             }
         }
@@ -142,17 +142,17 @@ final class ScannedDate {
     long timestamp(String input, Zone zone) {
         var parts = parts(input);
         if (!Julian.isValid(parts.year, parts.month)) {
-            throw Moments.outOfRange();
+            throw Timestamps.outOfRange();
         }
-        long local = Moments.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay());
+        long local = Timestamps.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay());
         long timestamp;
         if (zoneSign == 0) {
-            timestamp = Moments.fromLocal(local, zone);
+            timestamp = Timestamps.fromLocal(local, zone);
         } else {
             long offset = get(Field.ZONE_HOUR) * 3600L + get(Field.ZONE_MINUTE) * 60L;
-            timestamp = local - zoneSign * offset * Moments.SECOND;
+            timestamp = local - zoneSign * offset * Timestamps.SECOND;
         }
-        return precision == 0 ? timestamp : Precision.timestamp(timestamp, precision);
+        return precision == 0 ? timestamp : SecondsPrecision.timestamp(timestamp, precision);
     }
 
     /// Seconds east of UTC.
@@ -164,8 +164,8 @@ final class ScannedDate {
         return precision;
     }
 
-    Parts parts(String input) {
-        var parts = new Parts();
+    DateTimeParts parts(String input) {
+        var parts = new DateTimeParts();
         parts.month = 1;
         parts.day = 1;
         time(parts);
@@ -184,7 +184,7 @@ final class ScannedDate {
                         && parts.second >= 0
                         && parts.second < 60
                         && parts.micros >= 0
-                        && parts.micros < Moments.SECOND;
+                        && parts.micros < Timestamps.SECOND;
         if ((hasDate && !isDate) || !isTime) {
             throw ScanErrors.outOfRange(input);
         }
@@ -196,7 +196,7 @@ final class ScannedDate {
         return parts;
     }
 
-    private void time(Parts parts) {
+    private void time(DateTimeParts parts) {
         int ofDay = get(Field.SECOND_OF_DAY);
         parts.hour = ofDay / 3600;
         parts.minute = ofDay / 60 % 60;
@@ -215,7 +215,7 @@ final class ScannedDate {
         }
     }
 
-    private boolean year(Parts parts) {
+    private boolean year(DateTimeParts parts) {
         int year = get(Field.YEAR);
         int century = get(Field.CENTURY);
         boolean isBc = get(Field.AD) == 1;
@@ -237,7 +237,7 @@ final class ScannedDate {
         return year != 0 || century != 0;
     }
 
-    private boolean date(Parts parts) {
+    private boolean date(DateTimeParts parts) {
         int julian = get(Field.JULIAN);
         if (julian != 0) {
             parts.date(julian);
@@ -262,7 +262,7 @@ final class ScannedDate {
         return julian + week + day + month + dayOfYear != 0;
     }
 
-    private void dayOfYear(Parts parts, int dayOfYear) {
+    private void dayOfYear(DateTimeParts parts, int dayOfYear) {
         if (parts.year == 0 && get(Field.AD) == 0) {
             throw ScanErrors.invalid("cannot calculate day of year without year information");
         }

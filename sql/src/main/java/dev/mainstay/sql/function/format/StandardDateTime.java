@@ -4,8 +4,8 @@ import dev.mainstay.sql.function.format.DateTemplate.Kind;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Precision;
+import dev.mainstay.sql.type.time.SecondsPrecision;
+import dev.mainstay.sql.type.time.Timestamps;
 
 /// A text read by a template in the way of the SQL standard, as jsonpath's `datetime` does: the
 /// template also decides about the type.
@@ -65,16 +65,16 @@ public record StandardDateTime(int type, Object value, int offset) {
         int typmod = found.precision() == 0 ? -1 : found.precision();
         int offset = found.offset();
         if (!hasDate) {
-            long time = Precision.time(parts.timeOfDay(), typmod);
+            long time = SecondsPrecision.time(parts.timeOfDay(), typmod);
             return hasZone
                     ? new StandardDateTime(Oids.TIMETZ, new TimeTz(time, -offset), offset)
                     : new StandardDateTime(Oids.TIME, time, 0);
         }
         if (!Julian.isValid(parts.year, parts.month)) {
-            throw Moments.outOfRange();
+            throw Timestamps.outOfRange();
         }
-        long local = Moments.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay());
-        long timestamp = Precision.timestamp(local - offset * Moments.SECOND, typmod);
+        long local = Timestamps.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay());
+        long timestamp = SecondsPrecision.timestamp(local - offset * Timestamps.SECOND, typmod);
         return new StandardDateTime(hasZone ? Oids.TIMESTAMPTZ : Oids.TIMESTAMP, timestamp, offset);
     }
 }

@@ -4,8 +4,9 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Makes SQL values of JSON, as a row's columns want them. One object a statement's call.
 final class FromJson {
 
-    private final Call call;
+    private final CallSite call;
 
-    FromJson(Call call) {
+    FromJson(CallSite call) {
         this.call = call;
     }
 
@@ -44,7 +45,7 @@ final class FromJson {
     }
 
     /// @param base what fields that the object lacks keep
-    PgRecord row(Source object, int type, List<RowColumn> columns, @Nullable PgRecord base) {
+    PgRecord row(JsonSource object, int type, List<RowColumn> columns, @Nullable PgRecord base) {
         var types =
                 NamedTypes.of(
                         columns.stream().map(RowColumn::name).toList(),
@@ -71,24 +72,28 @@ final class FromJson {
 
     /// @param present what a row had in this place: nested rows keep what the object lacks
     private @Nullable Object value(
-            Source source, PgType declared, int typmod, String place, @Nullable Object present) {
-        if (declared.kind() != 'd') {
+            JsonSource source,
+            PgType declared,
+            int typmod,
+            String place,
+            @Nullable Object present) {
+        if (declared.kind() != TypeKind.DOMAIN) {
             return plain(source, declared, typmod, place, present);
         }
-        var base = ToText.baseOf(declared, call);
+        var base = ToJsonText.baseOf(declared, call);
         return checked(declared, plain(source, base, typmod, place, present));
     }
 
     /// The same value, if its type is no domain that refuses it.
     <T extends @Nullable Object> T checked(PgType type, T value) {
-        if (type.kind() == 'd') {
+        if (type.kind() == TypeKind.DOMAIN) {
             call.env().formats().names().checkDomain(type.oid(), value);
         }
         return value;
     }
 
     private @Nullable Object plain(
-            Source source, PgType type, int typmod, String place, @Nullable Object present) {
+            JsonSource source, PgType type, int typmod, String place, @Nullable Object present) {
         Interrupts.check();
         if (source.kind() == Kind.NULL) {
             return null;
@@ -97,7 +102,7 @@ final class FromJson {
             if (type.isArray()) {
                 return array(source, type, typmod, place);
             }
-            if (type.kind() == 'c') {
+            if (type.kind() == TypeKind.COMPOSITE) {
                 if (source.kind() != Kind.OBJECT) {
                     throw JsonRecords.notAnObject("populate_composite", source);
                 }
@@ -111,7 +116,7 @@ final class FromJson {
         };
     }
 
-    private Object array(Source source, PgType type, int typmod, String place) {
+    private Object array(JsonSource source, PgType type, int typmod, String place) {
         if (source.kind() != Kind.ARRAY) {
             throw malformed("expected JSON array").withHint(place);
         }
@@ -131,9 +136,9 @@ final class FromJson {
     }
 
     /// The first elements say how deep the array is.
-    private static int[] lengths(Source array) {
+    private static int[] lengths(JsonSource array) {
         var lengths = new CheckedList<Integer>();
-        Source source = array;
+        JsonSource source = array;
         while (source.kind() == Kind.ARRAY) {
             var elements = source.elements();
             lengths.add(elements.size());
@@ -146,7 +151,7 @@ final class FromJson {
     }
 
     private void collect(
-            Source array,
+            JsonSource array,
             int[] lengths,
             int dimension,
             PgType type,

@@ -4,11 +4,11 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgRecord;
-import dev.mainstay.sql.type.Room;
+import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonReader;
 import dev.mainstay.sql.type.json.JsonWriter;
 import java.util.List;
@@ -57,12 +57,12 @@ final class JsonAggregates {
     /// Containers begin a new line each.
     private static final class TextArray implements Aggregate.State {
 
-        private final Call call;
-        private final ToText writer;
+        private final CallSite call;
+        private final ToJsonText writer;
 
-        TextArray(Call call) {
+        TextArray(CallSite call) {
             this.call = call;
-            writer = new ToText(call);
+            writer = new ToJsonText(call);
         }
 
         @Override
@@ -91,12 +91,12 @@ final class JsonAggregates {
 
     private static final class TextObject implements Aggregate.State {
 
-        private final Call call;
-        private final ToText writer;
+        private final CallSite call;
+        private final ToJsonText writer;
 
-        TextObject(Call call) {
+        TextObject(CallSite call) {
             this.call = call;
-            writer = new ToText(call);
+            writer = new ToJsonText(call);
         }
 
         @Override
@@ -107,7 +107,7 @@ final class JsonAggregates {
             }
             var out = writer.out();
             out.append(out.isEmpty() ? "{ " : ", ");
-            JsonWriter.quote(out, ToText.key(key, call.argumentType(0), call));
+            JsonWriter.quote(out, ToJsonText.key(key, call.argumentType(0), call));
             out.append(" : ");
             writer.append(arguments[1], call.argumentType(1), false);
         }
@@ -125,11 +125,11 @@ final class JsonAggregates {
 
     private static final class ValueArray implements Aggregate.State {
 
-        private final Call call;
+        private final CallSite call;
         private final List<Json> values = new CheckedList<>();
         private long bytes;
 
-        ValueArray(Call call) {
+        ValueArray(CallSite call) {
             this.call = call;
         }
 
@@ -137,7 +137,7 @@ final class JsonAggregates {
         public void add(@Nullable Object[] arguments) {
             var value = ToJson.of(arguments[0], call.argumentType(0), call);
             bytes += sizeOf(value);
-            Room.check(bytes);
+            ValueLimit.check(bytes);
             values.add(value);
         }
 
@@ -154,12 +154,12 @@ final class JsonAggregates {
 
     private static final class ValueObject implements Aggregate.State {
 
-        private final Call call;
+        private final CallSite call;
         private final List<String> keys = new CheckedList<>();
         private final List<Json> values = new CheckedList<>();
         private long bytes;
 
-        ValueObject(Call call) {
+        ValueObject(CallSite call) {
             this.call = call;
         }
 
@@ -169,10 +169,10 @@ final class JsonAggregates {
             if (key == null) {
                 throw noName();
             }
-            keys.add(ToText.key(key, call.argumentType(0), call));
+            keys.add(ToJsonText.key(key, call.argumentType(0), call));
             var value = ToJson.of(arguments[1], call.argumentType(1), call);
             bytes += VALUE_BYTES + keys.getLast().length() + sizeOf(value);
-            Room.check(bytes);
+            ValueLimit.check(bytes);
             values.add(value);
         }
 

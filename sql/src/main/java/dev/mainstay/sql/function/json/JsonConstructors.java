@@ -1,13 +1,13 @@
 package dev.mainstay.sql.function.json;
 
-import static dev.mainstay.sql.function.Arguments.array;
-import static dev.mainstay.sql.function.Arguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.array;
+import static dev.mainstay.sql.function.StrictArguments.bool;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
@@ -43,8 +43,8 @@ final class JsonConstructors {
                 .two("jsonb_object_two_arg", (_, a, b) -> pairs(array(a), array(b)).value());
     }
 
-    private static String text(Call call, @Nullable Object value, boolean hasLines) {
-        var writer = new ToText(call);
+    private static String text(CallSite call, @Nullable Object value, boolean hasLines) {
+        var writer = new ToJsonText(call);
         writer.append(value, call.argumentType(0), hasLines);
         return writer.out().toString();
     }
@@ -53,7 +53,7 @@ final class JsonConstructors {
     /// elements; null for a null array.
     private record Spread(PgType @Nullable [] types, @Nullable Object[] values) {
 
-        static @Nullable Spread of(Call call, @Nullable Object[] arguments) {
+        static @Nullable Spread of(CallSite call, @Nullable Object[] arguments) {
             if (!call.isVariadic()) {
                 return new Spread(null, arguments);
             }
@@ -65,17 +65,17 @@ final class JsonConstructors {
             return new Spread(types, last.elements());
         }
 
-        PgType type(Call call, int index) {
+        PgType type(CallSite call, int index) {
             return types == null ? call.argumentType(index) : types[index];
         }
     }
 
-    private static @Nullable String arrayText(Call call, @Nullable Object[] arguments) {
+    private static @Nullable String arrayText(CallSite call, @Nullable Object[] arguments) {
         var spread = Spread.of(call, arguments);
         if (spread == null) {
             return null;
         }
-        var writer = new ToText(call);
+        var writer = new ToJsonText(call);
         writer.out().append('[');
         for (int i = 0; i < spread.values.length; i++) {
             if (i > 0) {
@@ -86,7 +86,7 @@ final class JsonConstructors {
         return writer.out().append(']').toString();
     }
 
-    private static @Nullable Json arrayValue(Call call, @Nullable Object[] arguments) {
+    private static @Nullable Json arrayValue(CallSite call, @Nullable Object[] arguments) {
         var spread = Spread.of(call, arguments);
         if (spread == null) {
             return null;
@@ -98,13 +98,13 @@ final class JsonConstructors {
         return new Json.Array(values);
     }
 
-    private static @Nullable String objectText(Call call, @Nullable Object[] arguments) {
+    private static @Nullable String objectText(CallSite call, @Nullable Object[] arguments) {
         var spread = Spread.of(call, arguments);
         if (spread == null) {
             return null;
         }
         checkEven(spread.values.length, "json_build_object");
-        var writer = new ToText(call);
+        var writer = new ToJsonText(call);
         writer.out().append('{');
         for (int i = 0; i < spread.values.length; i += 2) {
             if (i > 0) {
@@ -115,14 +115,14 @@ final class JsonConstructors {
                 throw invalid("argument " + (i + 1) + " cannot be null")
                         .withHint("Object keys should be text.");
             }
-            JsonWriter.quote(writer.out(), ToText.key(key, spread.type(call, i), call));
+            JsonWriter.quote(writer.out(), ToJsonText.key(key, spread.type(call, i), call));
             writer.out().append(" : ");
             writer.append(spread.values[i + 1], spread.type(call, i + 1), false);
         }
         return writer.out().append('}').toString();
     }
 
-    private static @Nullable Json objectValue(Call call, @Nullable Object[] arguments) {
+    private static @Nullable Json objectValue(CallSite call, @Nullable Object[] arguments) {
         var spread = Spread.of(call, arguments);
         if (spread == null) {
             return null;
@@ -135,7 +135,7 @@ final class JsonConstructors {
             if (key == null) {
                 throw invalid("argument " + (i + 1) + ": key must not be null");
             }
-            keys.add(ToText.key(key, spread.type(call, i), call));
+            keys.add(ToJsonText.key(key, spread.type(call, i), call));
             values.add(ToJson.of(spread.values[i + 1], spread.type(call, i + 1), call));
         }
         return JsonReader.members(keys, values);

@@ -14,7 +14,7 @@ public final class JsonFunctions {
         JsonTextFunctions.register(builtins);
         JsonbFunctions.register(builtins);
         JsonbChanges.register(builtins);
-        JsonbTests.register(builtins);
+        JsonbPredicates.register(builtins);
         JsonbCasts.register(builtins);
         JsonRecords.register(builtins);
         PathFunctions.register(builtins);

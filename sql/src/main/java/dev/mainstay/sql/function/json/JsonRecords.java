@@ -4,8 +4,9 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgRecord;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
@@ -35,15 +36,15 @@ final class JsonRecords {
     }
 
     private static List<RowColumn> columns(
-            Call call, FromJson maker, String function, @Nullable Object base) {
+            CallSite call, FromJson maker, String function, @Nullable Object base) {
         if (!call.columns().isEmpty()) {
             if (base instanceof PgRecord row) {
                 check(row.types(), call.columns());
             }
             return call.columns();
         }
-        var type = ToText.baseOf(call.resultType(), call);
-        if (type.kind() == 'c') {
+        var type = ToJsonText.baseOf(call.resultType(), call);
+        if (type.kind() == TypeKind.COMPOSITE) {
             return maker.columns(type);
         }
         if (base instanceof PgRecord row && !row.names().isEmpty()) {
@@ -54,7 +55,7 @@ final class JsonRecords {
             }
             return columns;
         }
-        if (type.kind() != 'p') {
+        if (type.kind() != TypeKind.PSEUDO) {
             throw new SqlException(
                     SqlState.DATATYPE_MISMATCH,
                     "first argument of " + function + " must be a row type");
@@ -99,7 +100,7 @@ final class JsonRecords {
         }
     }
 
-    static SqlException notAnObject(String function, Source source) {
+    static SqlException notAnObject(String function, JsonSource source) {
         return JsonConstructors.invalid(
                 "cannot call "
                         + function
@@ -107,13 +108,13 @@ final class JsonRecords {
     }
 
     private static @Nullable Object record(
-            Call call, String function, @Nullable Object base, @Nullable Object json) {
+            CallSite call, String function, @Nullable Object base, @Nullable Object json) {
         var maker = new FromJson(call);
         var columns = columns(call, maker, function, base);
         if (json == null) {
             return base;
         }
-        var source = Source.of(json);
+        var source = JsonSource.of(json);
 
         if (source.kind() != Kind.OBJECT) {
             throw notAnObject("populate_composite", source);
@@ -123,13 +124,13 @@ final class JsonRecords {
     }
 
     private static Iterator<@Nullable Object> rows(
-            Call call, String function, @Nullable Object base, @Nullable Object json) {
+            CallSite call, String function, @Nullable Object base, @Nullable Object json) {
         var maker = new FromJson(call);
         var columns = columns(call, maker, function, base);
         if (json == null) {
             return Collections.emptyIterator();
         }
-        var source = Source.of(json);
+        var source = JsonSource.of(json);
         if (source.kind() != Kind.ARRAY) {
             boolean isText = function.startsWith("json_");
             var what =

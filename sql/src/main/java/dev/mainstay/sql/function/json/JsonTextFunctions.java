@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.json;
 
-import static dev.mainstay.sql.function.Arguments.array;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.array;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
@@ -76,7 +76,7 @@ final class JsonTextFunctions {
                 return null;
             }
             if (node != null && node.kind() == Kind.ARRAY) {
-                var index = Paths.index((String) step);
+                var index = JsonPathSteps.index((String) step);
                 node = index == null ? null : at(node, index);
             } else if (node != null) {
                 node = find(node, (String) step);
@@ -121,10 +121,10 @@ final class JsonTextFunctions {
         if (node.kind() != Kind.OBJECT) {
             throw cannotDeconstruct(node);
         }
-        var types = isText ? Paths.KEY_AND_TEXT : Paths.KEY_AND_JSON;
+        var types = isText ? JsonPathSteps.KEY_AND_TEXT : JsonPathSteps.KEY_AND_JSON;
         return IntStream.range(0, node.keys().size())
                 .<@Nullable Object>mapToObj(i ->
-                        Paths.pair(
+                        JsonPathSteps.pair(
                                 types,
                                 node.keys().get(i),
                                 show(node.values().get(i), input, isText)))

@@ -4,7 +4,7 @@ import static dev.mainstay.sql.function.json.JsonbFunctions.json;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.function.Fn;
 import dev.mainstay.sql.type.Json;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ final class JsonbCasts {
     }
 
     private static @Nullable Object convert(
-            Call call, @Nullable Object value, String function, String type) {
+            CallSite call, @Nullable Object value, String function, String type) {
         var number = number(json(value), type).value();
         if (Builtins.function(function) instanceof Fn.One cast) {
             return cast.call(call, number);

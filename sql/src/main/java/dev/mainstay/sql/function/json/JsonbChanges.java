@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function.json;
 
-import static dev.mainstay.sql.function.Arguments.array;
-import static dev.mainstay.sql.function.Arguments.bool;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.array;
+import static dev.mainstay.sql.function.StrictArguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.text;
 import static dev.mainstay.sql.function.json.JsonbFunctions.json;
 
 import dev.mainstay.sql.error.CheckedList;

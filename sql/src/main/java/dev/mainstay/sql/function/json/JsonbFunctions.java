@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.json;
 
-import static dev.mainstay.sql.function.Arguments.array;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.array;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Json;
@@ -75,7 +75,7 @@ final class JsonbFunctions {
                 return null;
             }
             if (found instanceof Json.Array) {
-                var index = Paths.index((String) step);
+                var index = JsonPathSteps.index((String) step);
                 found = index == null ? null : element(found, index);
             } else if (found != null) {
                 found = field(found, (String) step);
@@ -126,11 +126,12 @@ final class JsonbFunctions {
             throw JsonConstructors.invalid(
                     "cannot call jsonb_each" + (isText ? "_text" : "") + " on a non-object");
         }
-        var types = isText ? Paths.KEY_AND_TEXT : Paths.KEY_AND_JSONB;
+        var types = isText ? JsonPathSteps.KEY_AND_TEXT : JsonPathSteps.KEY_AND_JSONB;
         return IntStream.range(0, members.size())
                 .<@Nullable Object>mapToObj(i -> {
                     var found = members.values()[i];
-                    return Paths.pair(types, members.keys()[i], isText ? show(found) : found);
+                    return JsonPathSteps.pair(
+                            types, members.keys()[i], isText ? show(found) : found);
                 })
                 .iterator();
     }

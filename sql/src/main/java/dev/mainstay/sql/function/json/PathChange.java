@@ -98,7 +98,7 @@ record PathChange(Kind kind, @Nullable Object[] path, @Nullable Json value) {
     }
 
     private Json in(Json.Array array, int level, String step) {
-        var number = Paths.index(step);
+        var number = JsonPathSteps.index(step);
         if (number == null) {
             throw new SqlException(
                     SqlState.INVALID_TEXT_REPRESENTATION,

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgRecord;
 import java.util.List;
@@ -11,7 +11,7 @@ final class RowNames {
 
     private RowNames() {}
 
-    static List<String> of(PgRecord row, Call call) {
+    static List<String> of(PgRecord row, CallSite call) {
         var names = row.names();
         if (!names.isEmpty() || row.fields().length == 0) {
             return names;

@@ -1,7 +1,8 @@
 package dev.mainstay.sql.function.json;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
@@ -20,15 +21,16 @@ final class ToJson {
 
     private ToJson() {}
 
-    static Json of(@Nullable Object value, PgType type, Call call) {
+    static Json of(@Nullable Object value, PgType type, CallSite call) {
         return of(value, type, call, 0);
     }
 
-    private static Json of(@Nullable Object value, PgType declared, Call call, int depth) {
+    private static Json of(@Nullable Object value, PgType declared, CallSite call, int depth) {
         if (depth > JsonParser.DEPTH_MAX) {
             throw JsonErrors.tooDeep();
         }
-        var type = declared.kind() == 'd' ? ToText.baseOf(declared, call) : declared;
+        var type =
+                declared.kind() == TypeKind.DOMAIN ? ToJsonText.baseOf(declared, call) : declared;
         if (value == null) {
             return Json.Null.VALUE;
         }
@@ -50,7 +52,7 @@ final class ToJson {
         return scalar(value, type, call);
     }
 
-    private static Json scalar(Object value, PgType type, Call call) {
+    private static Json scalar(Object value, PgType type, CallSite call) {
         return switch (type.oid()) {
             case Oids.BOOL -> Json.of((boolean) value);
             case Oids.INT2, Oids.INT4, Oids.INT8 -> Json.of(((Number) value).longValue());
@@ -62,7 +64,7 @@ final class ToJson {
             }
             case Oids.JSON -> JsonReader.read((String) value);
             case Oids.JSONB -> (Json) value;
-            default -> new Json.Text(ToText.text(value, type, call));
+            default -> new Json.Text(ToJsonText.text(value, type, call));
         };
     }
 
@@ -72,7 +74,7 @@ final class ToJson {
     }
 
     /// @param next where the next element is
-    private static Json array(PgArray array, int dimension, int[] next, Call call, int depth) {
+    private static Json array(PgArray array, int dimension, int[] next, CallSite call, int depth) {
         if (array.dimensions() == 0) {
             return Json.Array.EMPTY;
         }

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.function.network;
 
-import static dev.mainstay.sql.function.Arguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.int8;
 import static dev.mainstay.sql.function.network.NetworkFunctions.inet;
 
 import dev.mainstay.sql.error.SqlException;

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.function.network;
 
-import static dev.mainstay.sql.function.Arguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.int8;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Comparisons;
+import dev.mainstay.sql.function.ComparisonFunctions;
 
 /// macaddr and macaddr8.
 final class HardwareAddresses {
@@ -26,7 +26,7 @@ final class HardwareAddresses {
     }
 
     private static void register(Builtins builtins, String type, long mask) {
-        Comparisons.add(
+        ComparisonFunctions.add(
                 builtins,
                 type + "_",
                 "",

@@ -1,11 +1,11 @@
 package dev.mainstay.sql.function.network;
 
-import static dev.mainstay.sql.function.Arguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int4;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Comparisons;
+import dev.mainstay.sql.function.ComparisonFunctions;
 import dev.mainstay.sql.type.Inet;
 import dev.mainstay.sql.type.InetText;
 import java.util.Objects;
@@ -21,7 +21,7 @@ public final class NetworkFunctions {
     }
 
     public static void register(Builtins builtins) {
-        Comparisons.add(
+        ComparisonFunctions.add(
                 builtins, "network_", "", "network_cmp", (a, b) -> inet(a).compareTo(inet(b)));
         builtins.two("network_larger", (_, a, b) -> inet(a).compareTo(inet(b)) > 0 ? a : b)
                 .two("network_smaller", (_, a, b) -> inet(a).compareTo(inet(b)) < 0 ? a : b)

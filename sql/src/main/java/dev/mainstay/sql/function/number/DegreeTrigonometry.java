@@ -1,6 +1,6 @@
 package dev.mainstay.sql.function.number;
 
-import static dev.mainstay.sql.function.Arguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.float8;
 
 import dev.mainstay.sql.function.Builtins;
 

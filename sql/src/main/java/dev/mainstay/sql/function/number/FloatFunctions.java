@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.number;
 
-import static dev.mainstay.sql.function.Arguments.float4;
-import static dev.mainstay.sql.function.Arguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.float4;
+import static dev.mainstay.sql.function.StrictArguments.float8;
 
 import dev.mainstay.sql.function.Builtins;
 import java.util.Objects;

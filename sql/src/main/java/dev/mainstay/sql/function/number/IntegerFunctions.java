@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function.number;
 
-import static dev.mainstay.sql.function.Arguments.int2;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.integer;
+import static dev.mainstay.sql.function.StrictArguments.int2;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.integer;
 
 import dev.mainstay.sql.function.Builtins;
 
@@ -16,11 +16,11 @@ public final class IntegerFunctions {
         registerInt4(builtins);
         registerInt8(builtins);
         // Of two types the result has the wider one.
-        registerMixed(builtins, "int2", Width.INT2);
-        registerMixed(builtins, "int24", Width.INT4);
-        registerMixed(builtins, "int42", Width.INT4);
+        registerMixed(builtins, "int2", IntegerWidth.INT2);
+        registerMixed(builtins, "int24", IntegerWidth.INT4);
+        registerMixed(builtins, "int42", IntegerWidth.INT4);
         for (var pair : new String[] {"int28", "int82", "int48", "int84"}) {
-            registerMixed(builtins, pair, Width.INT8);
+            registerMixed(builtins, pair, IntegerWidth.INT8);
         }
         builtins.two("int2mod", (_, a, b) -> (short) remainder(int2(a), int2(b)));
         registerSigns(builtins);
@@ -36,15 +36,15 @@ public final class IntegerFunctions {
                             int y = int4(b);
                             int sum = x + y;
                             if (((x ^ sum) & (y ^ sum)) < 0) {
-                                throw Width.INT4.outOfRange();
+                                throw IntegerWidth.INT4.outOfRange();
                             }
                             return sum;
                         })
-                .two("int4mi", (_, a, b) -> Width.INT4.of((long) int4(a) - int4(b)))
-                .two("int4mul", (_, a, b) -> Width.INT4.of((long) int4(a) * int4(b)))
-                .two("int4div", (_, a, b) -> Width.INT4.of(quotient(int4(a), int4(b))))
+                .two("int4mi", (_, a, b) -> IntegerWidth.INT4.of((long) int4(a) - int4(b)))
+                .two("int4mul", (_, a, b) -> IntegerWidth.INT4.of((long) int4(a) * int4(b)))
+                .two("int4div", (_, a, b) -> IntegerWidth.INT4.of(quotient(int4(a), int4(b))))
                 .two("int4mod", (_, a, b) -> (int) remainder(int4(a), int4(b)))
-                .one("int4inc", (_, a) -> Width.INT4.of(int4(a) + 1L));
+                .one("int4inc", (_, a) -> IntegerWidth.INT4.of(int4(a) + 1L));
     }
 
     private static void registerInt8(Builtins builtins) {
@@ -57,7 +57,7 @@ public final class IntegerFunctions {
                 .one("int8dec", (_, a) -> subtract(int8(a), 1));
     }
 
-    private static void registerMixed(Builtins builtins, String pair, Width width) {
+    private static void registerMixed(Builtins builtins, String pair, IntegerWidth width) {
         builtins.two(pair + "pl", (_, a, b) -> width.of(add(integer(a), integer(b))))
                 .two(pair + "mi", (_, a, b) -> width.of(subtract(integer(a), integer(b))))
                 .two(pair + "mul", (_, a, b) -> width.of(multiply(integer(a), integer(b))))
@@ -67,7 +67,7 @@ public final class IntegerFunctions {
     static long add(long a, long b) {
         long sum = a + b;
         if (((a ^ sum) & (b ^ sum)) < 0) {
-            throw Width.INT8.outOfRange();
+            throw IntegerWidth.INT8.outOfRange();
         }
         return sum;
     }
@@ -75,7 +75,7 @@ public final class IntegerFunctions {
     static long subtract(long a, long b) {
         long difference = a - b;
         if (((a ^ b) & (a ^ difference)) < 0) {
-            throw Width.INT8.outOfRange();
+            throw IntegerWidth.INT8.outOfRange();
         }
         return difference;
     }
@@ -83,7 +83,7 @@ public final class IntegerFunctions {
     static long multiply(long a, long b) {
         long product = a * b;
         if (Math.multiplyHigh(a, b) != product >> 63) {
-            throw Width.INT8.outOfRange();
+            throw IntegerWidth.INT8.outOfRange();
         }
         return product;
     }
@@ -93,7 +93,7 @@ public final class IntegerFunctions {
             throw NumberErrors.divisionByZero();
         }
         if (a == Long.MIN_VALUE && b == -1) {
-            throw Width.INT8.outOfRange();
+            throw IntegerWidth.INT8.outOfRange();
         }
         return a / b;
     }
@@ -106,7 +106,7 @@ public final class IntegerFunctions {
     }
 
     private static void registerSigns(Builtins builtins) {
-        for (var width : Width.values()) {
+        for (var width : IntegerWidth.values()) {
             var type = width.prefix();
             builtins.one(type + "um", (_, a) -> width.of(subtract(0, integer(a))))
                     .one(type + "up", (_, a) -> a)
@@ -121,7 +121,7 @@ public final class IntegerFunctions {
     }
 
     private static void registerBits(Builtins builtins) {
-        for (var width : Width.values()) {
+        for (var width : IntegerWidth.values()) {
             var type = width.prefix();
             builtins.two(type + "and", (_, a, b) -> width.cut(integer(a) & integer(b)))
                     .two(type + "or", (_, a, b) -> width.cut(integer(a) | integer(b)))
@@ -137,8 +137,8 @@ public final class IntegerFunctions {
     }
 
     private static void registerDivisors(Builtins builtins) {
-        builtins.two("int4gcd", (_, a, b) -> Width.INT4.of(gcd(int4(a), int4(b))))
-                .two("int4lcm", (_, a, b) -> Width.INT4.of(lcm(int4(a), int4(b))))
+        builtins.two("int4gcd", (_, a, b) -> IntegerWidth.INT4.of(gcd(int4(a), int4(b))))
+                .two("int4lcm", (_, a, b) -> IntegerWidth.INT4.of(lcm(int4(a), int4(b))))
                 .two("int8gcd", (_, a, b) -> abs(gcd(int8(a), int8(b))))
                 .two("int8lcm", (_, a, b) -> lcm(int8(a), int8(b)));
     }

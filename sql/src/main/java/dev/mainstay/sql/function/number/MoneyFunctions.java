@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.number;
 
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.integer;
-import static dev.mainstay.sql.function.Arguments.numeric;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.integer;
+import static dev.mainstay.sql.function.StrictArguments.numeric;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -104,6 +104,6 @@ public final class MoneyFunctions {
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "cannot convert " + (value.isNaN() ? "NaN" : "infinity") + " to bigint");
         }
-        return Width.INT8.of(value.multiply(Numeric.of(100)));
+        return IntegerWidth.INT8.of(value.multiply(Numeric.of(100)));
     }
 }

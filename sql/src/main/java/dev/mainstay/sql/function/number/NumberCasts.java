@@ -1,13 +1,13 @@
 package dev.mainstay.sql.function.number;
 
-import static dev.mainstay.sql.function.Arguments.bool;
-import static dev.mainstay.sql.function.Arguments.float4;
-import static dev.mainstay.sql.function.Arguments.float8;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.integer;
-import static dev.mainstay.sql.function.Arguments.numeric;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.float4;
+import static dev.mainstay.sql.function.StrictArguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.integer;
+import static dev.mainstay.sql.function.StrictArguments.numeric;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Floats;
@@ -51,11 +51,11 @@ public final class NumberCasts {
 
     private static void registerIntegers(Builtins builtins) {
         builtins.one("i2toi4", (_, a) -> (int) integer(a))
-                .one("i4toi2", (_, a) -> Width.INT2.of(integer(a)))
+                .one("i4toi2", (_, a) -> IntegerWidth.INT2.of(integer(a)))
                 .one("int28", (_, a) -> integer(a))
                 .one("int48", (_, a) -> integer(a))
-                .one("int82", (_, a) -> Width.INT2.of(integer(a)))
-                .one("int84", (_, a) -> Width.INT4.of(integer(a)));
+                .one("int82", (_, a) -> IntegerWidth.INT2.of(integer(a)))
+                .one("int84", (_, a) -> IntegerWidth.INT4.of(integer(a)));
     }
 
     private static void registerFloats(Builtins builtins) {
@@ -65,7 +65,7 @@ public final class NumberCasts {
         for (var source : new String[] {"i2tof", "i4tof", "i8tof"}) {
             builtins.one(source, (_, a) -> (float) integer(a));
         }
-        for (var width : Width.values()) {
+        for (var width : IntegerWidth.values()) {
             char digit = width.prefix().charAt(3);
             builtins.one("dtoi" + digit, (_, a) -> width.of(float8(a)))
                     .one("ftoi" + digit, (_, a) -> width.of((double) float4(a)));
@@ -85,7 +85,7 @@ public final class NumberCasts {
     }
 
     private static void registerNumeric(Builtins builtins) {
-        for (var width : Width.values()) {
+        for (var width : IntegerWidth.values()) {
             builtins.one(width.prefix() + "_numeric", (_, a) -> Numeric.of(integer(a)))
                     .one("numeric_" + width.prefix(), (_, a) -> width.of(numeric(a)));
         }

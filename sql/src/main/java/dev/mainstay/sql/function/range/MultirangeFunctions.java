@@ -1,13 +1,13 @@
 package dev.mainstay.sql.function.range;
 
-import static dev.mainstay.sql.function.Arguments.array;
+import static dev.mainstay.sql.function.StrictArguments.array;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgMultirange;
@@ -26,7 +26,7 @@ final class MultirangeFunctions {
 
     static void register(Builtins builtins) {
         builtins.zero("multirange_constructor0", _ -> PgMultirange.EMPTY)
-                .one("multirange_constructor1", (call, a) -> make(call, Parts.of(a).ranges()))
+                .one("multirange_constructor1", (call, a) -> make(call, RangeParts.of(a).ranges()))
                 .one("multirange_constructor2", (call, a) -> make(call, ranges(array(a))))
                 .two("multirange_union", MultirangeFunctions::union)
                 .two(
@@ -34,15 +34,15 @@ final class MultirangeFunctions {
                         (call, a, b) ->
                                 make(
                                         call,
-                                        Parts.of(a)
+                                        RangeParts.of(a)
                                                 .without(
                                                         RangeFunctions.order(call, 0),
-                                                        Parts.of(b))))
+                                                        RangeParts.of(b))))
                 .one("range_merge_from_multirange", MultirangeFunctions::hull)
                 .rows(
                         "multirange_unnest",
                         (_, a) ->
-                                new CheckedList<@Nullable Object>(Parts.of(a[0]).ranges())
+                                new CheckedList<@Nullable Object>(RangeParts.of(a[0]).ranges())
                                         .iterator())
                 .aggregate(RANGE_AGG, Union::new)
                 .aggregate(RANGE_AGG_OF_MULTIRANGES, Union::new);
@@ -53,13 +53,14 @@ final class MultirangeFunctions {
                     (call, a, b) ->
                             make(
                                     call,
-                                    Parts.of(a)
+                                    RangeParts.of(a)
                                             .intersection(
-                                                    RangeFunctions.order(call, 0), Parts.of(b))));
+                                                    RangeFunctions.order(call, 0),
+                                                    RangeParts.of(b))));
         }
     }
 
-    private static PgMultirange make(Call call, Collection<PgRange> parts) {
+    private static PgMultirange make(CallSite call, Collection<PgRange> parts) {
         return ((MultirangeCodec) call.resultType().codec()).of(parts);
     }
 
@@ -76,14 +77,14 @@ final class MultirangeFunctions {
         return ranges;
     }
 
-    private static PgMultirange union(Call call, @Nullable Object a, @Nullable Object b) {
-        var parts = new CheckedList<>(Parts.of(a).ranges());
-        parts.addAll(Parts.of(b).ranges());
+    private static PgMultirange union(CallSite call, @Nullable Object a, @Nullable Object b) {
+        var parts = new CheckedList<>(RangeParts.of(a).ranges());
+        parts.addAll(RangeParts.of(b).ranges());
         return make(call, parts);
     }
 
-    private static PgRange hull(Call call, @Nullable Object value) {
-        var parts = Parts.of(value);
+    private static PgRange hull(CallSite call, @Nullable Object value) {
+        var parts = RangeParts.of(value);
         return parts.isEmpty()
                 ? PgRange.EMPTY
                 : RangeFunctions.order(call, 0)
@@ -93,18 +94,18 @@ final class MultirangeFunctions {
     /// `range_agg`.
     private static final class Union implements Aggregate.State {
 
-        private final Call call;
+        private final CallSite call;
         private final List<PgRange> parts = new CheckedList<>();
         private boolean isNothing = true;
 
-        Union(Call call) {
+        Union(CallSite call) {
             this.call = call;
         }
 
         @Override
         public void add(@Nullable Object[] arguments) {
             if (arguments[0] != null) {
-                parts.addAll(Parts.of(arguments[0]).ranges());
+                parts.addAll(RangeParts.of(arguments[0]).ranges());
                 isNothing = false;
             }
         }

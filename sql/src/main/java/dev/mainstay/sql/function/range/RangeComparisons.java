@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.range;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgRange.Bound;
 import dev.mainstay.sql.type.RangeOrder;
@@ -14,7 +14,7 @@ final class RangeComparisons {
 
     @FunctionalInterface
     private interface Relation {
-        boolean holds(RangeOrder order, Parts a, Parts b);
+        boolean holds(RangeOrder order, RangeParts a, RangeParts b);
     }
 
     private RangeComparisons() {}
@@ -52,14 +52,16 @@ final class RangeComparisons {
                     source,
                     (call, a, b) ->
                             relation.holds(
-                                    RangeFunctions.order(call, 0), Parts.of(a), Parts.of(b)));
+                                    RangeFunctions.order(call, 0),
+                                    RangeParts.of(a),
+                                    RangeParts.of(b)));
         }
     }
 
     private static boolean contains(
             RangeOrder order, @Nullable Object ranges, @Nullable Object element) {
         var only = new PgRange(new Bound(element, true, true), new Bound(element, true, false));
-        return Parts.of(ranges).contains(order, new Parts(List.of(only)));
+        return RangeParts.of(ranges).contains(order, new RangeParts(List.of(only)));
     }
 
     private static void registerOrder(Builtins builtins, String kind) {
@@ -72,14 +74,14 @@ final class RangeComparisons {
                 .two(kind + "ge", (call, a, b) -> compare(call, a, b) >= 0);
     }
 
-    private static int compare(Call call, @Nullable Object a, @Nullable Object b) {
+    private static int compare(CallSite call, @Nullable Object a, @Nullable Object b) {
         return call.argumentType(0)
                 .codec()
                 .compare(Objects.requireNonNull(a), Objects.requireNonNull(b));
     }
 
     private static void registerBounds(Builtins builtins, String kind) {
-        builtins.one(kind + "empty", (_, a) -> Parts.of(a).isEmpty())
+        builtins.one(kind + "empty", (_, a) -> RangeParts.of(a).isEmpty())
                 .one(kind + "lower", (_, a) -> value(bound(a, true)))
                 .one(kind + "upper", (_, a) -> value(bound(a, false)))
                 .one(kind + "lower_inc", (_, a) -> isInclusive(bound(a, true)))
@@ -90,7 +92,7 @@ final class RangeComparisons {
 
     /// The first lower or the last upper one; null if there is nothing inside.
     private static @Nullable Bound bound(@Nullable Object value, boolean isLower) {
-        var parts = Parts.of(value);
+        var parts = RangeParts.of(value);
         return parts.isEmpty() ? null : isLower ? parts.lower() : parts.upper();
     }
 

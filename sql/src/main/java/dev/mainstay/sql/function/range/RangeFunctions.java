@@ -1,11 +1,11 @@
 package dev.mainstay.sql.function.range;
 
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.MultirangeCodec;
 import dev.mainstay.sql.type.PgRange;
 import dev.mainstay.sql.type.PgRange.Bound;
@@ -38,7 +38,7 @@ public final class RangeFunctions {
         return (PgRange) Objects.requireNonNull(value);
     }
 
-    static RangeOrder order(Call call, int argument) {
+    static RangeOrder order(CallSite call, int argument) {
         return order(call.argumentType(argument));
     }
 
@@ -65,7 +65,7 @@ public final class RangeFunctions {
     }
 
     private static PgRange make(
-            Call call, @Nullable Object lower, @Nullable Object upper, String flags) {
+            CallSite call, @Nullable Object lower, @Nullable Object upper, String flags) {
         return order(call.resultType())
                 .between(
                         new Bound(lower, flags.charAt(0) == '[', true),

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.error.Interrupts;
-import dev.mainstay.sql.function.regex.Re.Side;
+import dev.mainstay.sql.function.regex.RegexNode.Side;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumMap;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [Program] over a text: all its paths at once, as one state. States and their steps are
+/// Runs a [NfaProgram] over a text: all its paths at once, as one state. States and their steps are
 /// kept, so a pattern soon costs one look-up a character. Any thread.
 final class Automaton {
 
@@ -24,14 +24,14 @@ final class Automaton {
     /// About what a state takes with its moves.
     private static final int STATE_BYTES = 1_024;
 
-    private final Program program;
+    private final NfaProgram program;
     private final boolean isSearch;
     private final int maxStates;
     private final Map<Side, State> starts = new EnumMap<>(Side.class);
     private volatile Map<State, State> states = new ConcurrentHashMap<>();
 
     /// @param isSearch whether a match may begin at any place passed, not only at the first
-    Automaton(Program program, boolean isSearch) {
+    Automaton(NfaProgram program, boolean isSearch) {
         this.program = program;
         this.isSearch = isSearch;
         maxStates = (int) Math.min(MAX_STATES, 16 + MAX_BITS / program.size());
@@ -72,7 +72,7 @@ final class Automaton {
 
     /// A place where a match ends, from `from` on and up to `limit`, or -1: the last one, or with
     /// `isFirst` the first.
-    int end(Characters text, int from, int limit, boolean isFirst) {
+    int end(CodePoints text, int from, int limit, boolean isFirst) {
         int found = -1;
         int direction = program.isBackward() ? -1 : 1;
         State state = start(text, from);
@@ -93,7 +93,7 @@ final class Automaton {
     }
 
     /// All places where a match ends.
-    BitSet ends(Characters text, int from, int limit) {
+    BitSet ends(CodePoints text, int from, int limit) {
         var found = new BitSet();
         int direction = program.isBackward() ? -1 : 1;
         State state = start(text, from);
@@ -110,11 +110,11 @@ final class Automaton {
         return found;
     }
 
-    boolean matches(Characters text, int from, int to) {
+    boolean matches(CodePoints text, int from, int to) {
         return ends(text, from, to).get(to);
     }
 
-    private State start(Characters text, int at) {
+    private State start(CodePoints text, int at) {
         var behind = text.side(program.isBackward() ? at : at - 1);
         var known = starts.get(behind);
         if (known == null) {
@@ -137,7 +137,7 @@ final class Automaton {
         return state;
     }
 
-    private Move move(State state, Characters text, int at) {
+    private Move move(State state, CodePoints text, int at) {
         Interrupts.check();
         int ahead = program.isBackward() ? at - 1 : at;
         int c = ahead < 0 || ahead >= text.length() ? -1 : text.at(ahead);
@@ -157,7 +157,7 @@ final class Automaton {
     }
 
     /// Over a character that is not ASCII. Those that a state meets are few, so the map is copied.
-    private Move moveOver(int c, State state, Characters text, int at) {
+    private Move moveOver(int c, State state, CodePoints text, int at) {
         var known = state.others.get(c);
         if (known == null) {
             known = make(state, c, text, at);
@@ -171,7 +171,7 @@ final class Automaton {
     }
 
     /// @param c the character ahead, -1 at the end of the text
-    private Move make(State state, int c, Characters text, int at) {
+    private Move make(State state, int c, CodePoints text, int at) {
         Side ahead = c < 0 ? Side.NOTHING : Side.of(c);
         Side left = program.isBackward() ? ahead : state.behind;
         Side right = program.isBackward() ? state.behind : ahead;
@@ -187,16 +187,16 @@ final class Automaton {
         while (size > 0) {
             int next = -1;
             switch (program.step(stack[--size])) {
-                case Program.Step.End _ -> isEnd = true;
-                case Program.Step.Take take -> {
+                case NfaProgram.Step.End _ -> isEnd = true;
+                case NfaProgram.Step.Take take -> {
                     if (c >= 0 && take.set().contains(c)) {
                         taken.set(take.next());
                     }
                 }
-                case Program.Step.At place ->
+                case NfaProgram.Step.At place ->
                         next = place.edge().isAt(left, right) ? place.next() : -1;
-                case Program.Step.Look look -> next = isThere(look, text, at) ? look.next() : -1;
-                case Program.Step.Fork fork -> {
+                case NfaProgram.Step.Look look -> next = isThere(look, text, at) ? look.next() : -1;
+                case NfaProgram.Step.Fork fork -> {
                     if (!seen.get(fork.second())) {
                         seen.set(fork.second());
                         stack[size++] = fork.second();
@@ -219,7 +219,7 @@ final class Automaton {
                         : intern(new State(taken.stream().toArray(), Side.of(c))));
     }
 
-    private static boolean isThere(Program.Step.Look look, Characters text, int at) {
+    private static boolean isThere(NfaProgram.Step.Look look, CodePoints text, int at) {
         int limit = look.automaton().program.isBackward() ? 0 : text.length();
         return look.automaton().end(text, at, limit, true) >= 0 != look.isNegative();
     }

@@ -8,11 +8,11 @@ final class BracketParser {
     private static final CharSet NONE = CharSet.of(_ -> false);
 
     private final String pattern;
-    private final Options options;
+    private final RegexOptions options;
     private int at;
     private CharSet set = NONE;
 
-    BracketParser(String pattern, int start, Options options) {
+    BracketParser(String pattern, int start, RegexOptions options) {
         this.pattern = pattern;
         this.at = start;
         this.options = options;
@@ -95,7 +95,7 @@ final class BracketParser {
             return CharSet.of(element(name("=]")));
         }
         if (options.dialect() == 'a' && sees("\\") && at + 1 < pattern.length()) {
-            var found = Escapes.set(pattern.charAt(at + 1));
+            var found = RegexEscapes.set(pattern.charAt(at + 1));
             at += found == null ? 0 : 2;
             return found;
         }
@@ -140,7 +140,7 @@ final class BracketParser {
             at += Character.charCount(c);
             return c;
         }
-        var escapes = new Escapes(pattern, at);
+        var escapes = new RegexEscapes(pattern, at);
         int found = escapes.character();
         at = escapes.end();
         return found;

@@ -1,15 +1,15 @@
 package dev.mainstay.sql.function.regex;
 
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
-import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.Types;
+import dev.mainstay.sql.type.ValueLimit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ final class MatchFunctions {
         try {
             RegexFunctions.optionsWithoutGlobal(flags, "regexp_match");
         } catch (SqlException e) {
-            throw Options.of(flags).isGlobal()
+            throw RegexOptions.of(flags).isGlobal()
                     ? e.withHint("Use the regexp_matches function instead.")
                     : e;
         }
@@ -54,9 +54,9 @@ final class MatchFunctions {
 
     /// The groups of the first match, or of all; the whole match if there are no groups.
     private static List<@Nullable Object> all(String source, String pattern, String flags) {
-        var options = Options.of(flags);
+        var options = RegexOptions.of(flags);
         var regex = Regex.of(pattern, options);
-        var text = new Characters(source);
+        var text = new CodePoints(source);
         var matches = regex.in(text);
         var found = new CheckedList<@Nullable Object>();
         for (int from = 0; from <= text.length() && matches.find(from); ) {
@@ -65,7 +65,7 @@ final class MatchFunctions {
             for (int i = Math.min(regex.groupCount(), 1); i <= regex.groupCount(); i++) {
                 groups.add(matches.group(places, i));
             }
-            Room.check(MATCH * (long) found.size());
+            ValueLimit.check(MATCH * (long) found.size());
             found.add(array(groups));
             if (!options.isGlobal()) {
                 break;
@@ -78,11 +78,11 @@ final class MatchFunctions {
     private static void registerSplits(Builtins builtins) {
         builtins.two(
                         "regexp_split_to_array_no_flags",
-                        (_, a, b) -> array(split(text(a), text(b), Options.DEFAULT)))
+                        (_, a, b) -> array(split(text(a), text(b), RegexOptions.DEFAULT)))
                 .many("regexp_split_to_array", (_, a) -> array(split(a, "regexp_split_to_array")))
                 .rows(
                         "regexp_split_to_table_no_flags",
-                        (_, a) -> split(text(a[0]), text(a[1]), Options.DEFAULT).iterator())
+                        (_, a) -> split(text(a[0]), text(a[1]), RegexOptions.DEFAULT).iterator())
                 .rows(
                         "regexp_split_to_table",
                         (_, a) -> split(a, "regexp_split_to_table").iterator());
@@ -94,15 +94,16 @@ final class MatchFunctions {
     }
 
     /// Empty matches at the ends and right behind another match split nothing.
-    private static List<@Nullable Object> split(String source, String pattern, Options options) {
-        var text = new Characters(source);
+    private static List<@Nullable Object> split(
+            String source, String pattern, RegexOptions options) {
+        var text = new CodePoints(source);
         var matches = Regex.of(pattern, options).in(text);
         var parts = new CheckedList<@Nullable Object>();
         int start = 0;
         int lastEnd = 0;
         for (int from = 0; from <= text.length() && matches.find(from); ) {
             if (matches.start() < text.length() && matches.end() > lastEnd) {
-                Room.check(ELEMENT * (long) parts.size());
+                ValueLimit.check(ELEMENT * (long) parts.size());
                 parts.add(text.slice(start, matches.start()));
                 start = matches.end();
             }
@@ -152,14 +153,14 @@ final class MatchFunctions {
 
     private static int place(String source, String pattern, Wanted wanted) {
         check(wanted);
-        int[] places = find(new Characters(source), pattern, wanted, "regexp_instr");
+        int[] places = find(new CodePoints(source), pattern, wanted, "regexp_instr");
         int at = 2 * group(wanted, places) + wanted.endOption;
         return places == null || at >= places.length || places[at] < 0 ? 0 : places[at] + 1;
     }
 
     private static @Nullable String part(String source, String pattern, Wanted wanted) {
         check(wanted);
-        var text = new Characters(source);
+        var text = new CodePoints(source);
         int[] places = find(text, pattern, wanted, "regexp_substr");
         int at = 2 * group(wanted, places);
         return places == null || at >= places.length || places[at] < 0
@@ -182,7 +183,7 @@ final class MatchFunctions {
     }
 
     private static int @Nullable [] find(
-            Characters text, String pattern, Wanted wanted, String function) {
+            CodePoints text, String pattern, Wanted wanted, String function) {
         var options = RegexFunctions.optionsWithoutGlobal(wanted.flags, function);
         var matches = Regex.of(pattern, options).in(text);
         int count = 0;

@@ -16,9 +16,9 @@ public final class Regex {
     /// What automata have grown by since the cache was last emptied.
     private static final AtomicLong GROWN = new AtomicLong();
 
-    private record Key(String pattern, Options options) {}
+    private record Key(String pattern, RegexOptions options) {}
 
-    private final Re re;
+    private final RegexNode re;
     private final boolean isAnyCase;
     private final int groupCount;
     private final boolean hasReferences;
@@ -32,21 +32,21 @@ public final class Regex {
     private final Automaton ends;
 
     /// Made when a match is first taken apart.
-    private volatile @Nullable Piece piece;
+    private volatile @Nullable SubExpression piece;
 
-    private Regex(String pattern, Options options) {
+    private Regex(String pattern, RegexOptions options) {
         var parser = new RegexParser(pattern, options);
         re = parser.parse();
         isAnyCase = parser.options().isAnyCase();
         groupCount = parser.groupCount();
-        hasReferences = PieceBuilder.hasReferences(re);
-        var forward = new Program(re, false);
+        hasReferences = SubExpressionBuilder.hasReferences(re);
+        var forward = new NfaProgram(re, false);
         search = new Automaton(forward, true);
         ends = new Automaton(forward, false);
-        starts = new Automaton(new Program(re, true), true);
+        starts = new Automaton(new NfaProgram(re, true), true);
     }
 
-    static Regex of(String pattern, Options options) {
+    static Regex of(String pattern, RegexOptions options) {
         var key = new Key(pattern, options.isGlobal() ? options.withGlobal(false) : options);
         var known = CACHE.get(key);
         if (known == null) {
@@ -58,7 +58,7 @@ public final class Regex {
     }
 
     /// A thread with a small stack may end before the limit of [RegexParser] is reached.
-    private static Regex compile(String pattern, Options options) {
+    private static Regex compile(String pattern, RegexOptions options) {
         try {
             return new Regex(pattern, options);
         } catch (StackOverflowError e) {
@@ -68,7 +68,7 @@ public final class Regex {
 
     /// Tells of texts whether they have a match. `flags` are letters as `regexp_match` takes them.
     public static Predicate<String> finder(String pattern, String flags) {
-        return of(pattern, Options.of(flags))::matches;
+        return of(pattern, RegexOptions.of(flags))::matches;
     }
 
     int groupCount() {
@@ -76,34 +76,34 @@ public final class Regex {
     }
 
     boolean matches(String text) {
-        var characters = new Characters(text);
+        var characters = new CodePoints(text);
         return hasReferences
                 ? new Matches(characters).find(0)
                 : search.end(characters, 0, characters.length(), true) >= 0;
     }
 
-    private Piece piece() {
+    private SubExpression piece() {
         var known = piece;
         if (known == null) {
-            known = new PieceBuilder(isAnyCase).build(re);
+            known = new SubExpressionBuilder(isAnyCase).build(re);
             piece = known;
         }
         return known;
     }
 
-    Matches in(Characters text) {
+    Matches in(CodePoints text) {
         return new Matches(text);
     }
 
     /// The matches in one text, found one after the other. One thread.
     final class Matches {
 
-        private final Characters text;
+        private final CodePoints text;
         private final BitSet possibleStarts;
         private int start;
         private int end;
 
-        private Matches(Characters text) {
+        private Matches(CodePoints text) {
             this.text = text;
             possibleStarts = starts.ends(text, text.length(), 0);
         }
@@ -118,7 +118,7 @@ public final class Regex {
 
         /// Goes to the first match that begins at `from` or later.
         boolean find(int from) {
-            boolean isShorter = re.preference() == Re.Preference.SHORTER;
+            boolean isShorter = re.preference() == RegexNode.Preference.SHORTER;
             for (int at = possibleStarts.nextSetBit(from);
                     at >= 0;
                     at = possibleStarts.nextSetBit(at + 1)) {
@@ -138,7 +138,7 @@ public final class Regex {
             int at = isShorter ? candidates.nextSetBit(0) : candidates.length() - 1;
             while (at >= 0) {
                 end = at;
-                if (piece().split(new Piece.Run(text, groupCount), start, end)) {
+                if (piece().split(new SubExpression.Run(text, groupCount), start, end)) {
                     return true;
                 }
                 at =
@@ -152,7 +152,7 @@ public final class Regex {
         /// Where the match and its groups begin and end, one pair each; -1 for a group that took no
         /// part.
         int[] places() {
-            var run = new Piece.Run(text, groupCount);
+            var run = new SubExpression.Run(text, groupCount);
             if (groupCount > 0) {
                 piece().split(run, start, end);
             }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.function.regex;
 
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// of the text are in [MatchFunctions].
 public final class RegexFunctions {
 
-    private static final Options ANY_CASE = Options.DEFAULT.with('i');
+    private static final RegexOptions ANY_CASE = RegexOptions.DEFAULT.with('i');
 
     private RegexFunctions() {}
 
     public static void register(Builtins builtins) {
         for (var type : new String[] {"text", "name"}) {
-            builtins.two(type + "regexeq", (_, a, b) -> matches(a, b, Options.DEFAULT))
-                    .two(type + "regexne", (_, a, b) -> !matches(a, b, Options.DEFAULT))
+            builtins.two(type + "regexeq", (_, a, b) -> matches(a, b, RegexOptions.DEFAULT))
+                    .two(type + "regexne", (_, a, b) -> !matches(a, b, RegexOptions.DEFAULT))
                     .two(type + "icregexeq", (_, a, b) -> matches(a, b, ANY_CASE))
                     .two(type + "icregexne", (_, a, b) -> !matches(a, b, ANY_CASE));
         }
@@ -39,21 +39,22 @@ public final class RegexFunctions {
         MatchFunctions.register(builtins);
     }
 
-    private static boolean matches(@Nullable Object text, @Nullable Object pattern, Options how) {
+    private static boolean matches(
+            @Nullable Object text, @Nullable Object pattern, RegexOptions how) {
         return Regex.of(text(pattern), how).matches(text(text));
     }
 
     /// The first group, if there is one, else the match.
     private static @Nullable String substring(String source, String pattern) {
-        var regex = Regex.of(pattern, Options.DEFAULT);
-        var matches = regex.in(new Characters(source));
+        var regex = Regex.of(pattern, RegexOptions.DEFAULT);
+        var matches = regex.in(new CodePoints(source));
         return matches.find(0)
                 ? matches.group(matches.places(), Math.min(regex.groupCount(), 1))
                 : null;
     }
 
     private static void registerReplace(Builtins builtins) {
-        builtins.many("textregexreplace_noopt", (_, a) -> replace(a, Options.DEFAULT, 1, 1))
+        builtins.many("textregexreplace_noopt", (_, a) -> replace(a, RegexOptions.DEFAULT, 1, 1))
                 .many(
                         "textregexreplace",
                         (_, a) -> {
@@ -62,31 +63,32 @@ public final class RegexFunctions {
                         })
                 .many(
                         "textregexreplace_extended",
-                        (_, a) -> replace(a, Options.of(text(a[5])), int4(a[3]), int4(a[4])))
+                        (_, a) -> replace(a, RegexOptions.of(text(a[5])), int4(a[3]), int4(a[4])))
                 .many(
                         "textregexreplace_extended_no_flags",
-                        (_, a) -> replace(a, Options.DEFAULT, int4(a[3]), int4(a[4])))
+                        (_, a) -> replace(a, RegexOptions.DEFAULT, int4(a[3]), int4(a[4])))
                 .many(
                         "textregexreplace_extended_no_n",
-                        (_, a) -> replace(a, Options.DEFAULT, int4(a[3]), 1));
+                        (_, a) -> replace(a, RegexOptions.DEFAULT, int4(a[3]), 1));
     }
 
-    private static Options replaceOptions(String flags) {
+    private static RegexOptions replaceOptions(String flags) {
         if (!flags.isEmpty() && Ascii.isDigit(flags.charAt(0))) {
-            throw Options.invalid(flags.substring(0, 1))
+            throw RegexOptions.invalid(flags.substring(0, 1))
                     .withHint(
                             "If you meant to use regexp_replace() with a start parameter, cast the"
                                     + " fourth argument to integer explicitly.");
         }
-        return Options.of(flags);
+        return RegexOptions.of(flags);
     }
 
     private static String replace(
-            @Nullable Object[] arguments, Options options, int start, int which) {
+            @Nullable Object[] arguments, RegexOptions options, int start, int which) {
         checkStart(start);
         check(which, 0, "n");
         var regex = Regex.of(text(arguments[1]), options);
-        return Replacement.replace(text(arguments[0]), regex, text(arguments[2]), start - 1, which);
+        return RegexReplacement.replace(
+                text(arguments[0]), regex, text(arguments[2]), start - 1, which);
     }
 
     static void checkStart(int start) {
@@ -101,8 +103,8 @@ public final class RegexFunctions {
         }
     }
 
-    static Options optionsWithoutGlobal(String flags, String function) {
-        var options = Options.of(flags);
+    static RegexOptions optionsWithoutGlobal(String flags, String function) {
+        var options = RegexOptions.of(flags);
         if (options.isGlobal()) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,
@@ -112,7 +114,7 @@ public final class RegexFunctions {
     }
 
     private static void registerCounts(Builtins builtins) {
-        builtins.two("regexp_like_no_flags", (_, a, b) -> matches(a, b, Options.DEFAULT))
+        builtins.two("regexp_like_no_flags", (_, a, b) -> matches(a, b, RegexOptions.DEFAULT))
                 .many(
                         "regexp_like",
                         (_, a) ->
@@ -132,7 +134,7 @@ public final class RegexFunctions {
     private static int count(String source, String pattern, int start, String flags) {
         checkStart(start);
         var options = optionsWithoutGlobal(flags, "regexp_count");
-        var text = new Characters(source);
+        var text = new CodePoints(source);
         var matches = Regex.of(pattern, options).in(text);
         int count = 0;
         for (int from = start - 1; from <= text.length() && matches.find(from); count++) {

@@ -2,8 +2,8 @@ package dev.mainstay.sql.function.regex;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.function.regex.Re.Edge;
-import dev.mainstay.sql.function.regex.Re.Preference;
+import dev.mainstay.sql.function.regex.RegexNode.Edge;
+import dev.mainstay.sql.function.regex.RegexNode.Preference;
 import dev.mainstay.sql.type.Ascii;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,24 +16,24 @@ final class RegexParser {
     /// Deeper ones would end in a stack overflow somewhere.
     private static final int MAX_DEPTH = 500;
 
-    private static final Re EMPTY = new Re.Sequence(List.of());
+    private static final RegexNode EMPTY = new RegexNode.Sequence(List.of());
 
     private final String pattern;
-    private Options options;
+    private RegexOptions options;
     private int at;
     private int depth;
     private int lookDepth;
 
     /// The groups by their numbers, from 1; null while a group is still open.
-    private final List<@Nullable Re> groups = new CheckedList<>();
+    private final List<@Nullable RegexNode> groups = new CheckedList<>();
 
-    RegexParser(String pattern, Options options) {
+    RegexParser(String pattern, RegexOptions options) {
         this.pattern = pattern;
         this.options = options;
     }
 
     /// With those that the pattern itself names.
-    Options options() {
+    RegexOptions options() {
         return options;
     }
 
@@ -41,7 +41,7 @@ final class RegexParser {
         return groups.size();
     }
 
-    Re parse() {
+    RegexNode parse() {
         readDirector();
         if (options.dialect() == 'q') {
             return literal();
@@ -84,16 +84,16 @@ final class RegexParser {
         }
     }
 
-    private Re literal() {
-        var parts = new CheckedList<Re>();
+    private RegexNode literal() {
+        var parts = new CheckedList<RegexNode>();
         while (at < pattern.length()) {
             parts.add(character(next()));
         }
-        return new Re.Sequence(parts);
+        return new RegexNode.Sequence(parts);
     }
 
-    private Re character(int c) {
-        return new Re.One(options.isAnyCase() ? CharSet.ofAnyCase(c) : CharSet.of(c));
+    private RegexNode character(int c) {
+        return new RegexNode.One(options.isAnyCase() ? CharSet.ofAnyCase(c) : CharSet.of(c));
     }
 
     private int next() {
@@ -112,26 +112,26 @@ final class RegexParser {
         return isThere;
     }
 
-    private Re alternatives(boolean isOutside) {
+    private RegexNode alternatives(boolean isOutside) {
         if (++depth > MAX_DEPTH) {
             throw RegexErrors.tooComplex();
         }
-        var branches = new CheckedList<Re>();
+        var branches = new CheckedList<RegexNode>();
         do {
             branches.add(branch(isOutside));
         } while (skip("|"));
         depth--;
-        return branches.size() == 1 ? branches.getFirst() : new Re.Choice(branches);
+        return branches.size() == 1 ? branches.getFirst() : new RegexNode.Choice(branches);
     }
 
-    private Re branch(boolean isOutside) {
-        var parts = new CheckedList<Re>();
+    private RegexNode branch(boolean isOutside) {
+        var parts = new CheckedList<RegexNode>();
         while (true) {
             skipBlanks();
             if (at == pattern.length() || sees("|") || sees(")")) {
                 // Extended expressions take a lone ) for itself.
                 if (!(isOutside && sees(")") && options.dialect() == 'e')) {
-                    return parts.size() == 1 ? parts.getFirst() : new Re.Sequence(parts);
+                    return parts.size() == 1 ? parts.getFirst() : new RegexNode.Sequence(parts);
                 }
             }
             parts.add(quantified());
@@ -155,13 +155,13 @@ final class RegexParser {
         }
     }
 
-    private Re quantified() {
+    private RegexNode quantified() {
         var part = atom();
         skipBlanks();
         if (!seesQuantifier()) {
             return part;
         }
-        if (part instanceof Re.Place || part instanceof Re.Look) {
+        if (part instanceof RegexNode.Place || part instanceof RegexNode.Look) {
             throw RegexErrors.quantifier();
         }
         var repeat = quantifier(part);
@@ -181,9 +181,9 @@ final class RegexParser {
                         && Ascii.isDigit(pattern.charAt(at + 1)));
     }
 
-    private Re quantifier(Re part) {
+    private RegexNode quantifier(RegexNode part) {
         int min = 0;
-        int max = Re.UNLIMITED;
+        int max = RegexNode.UNLIMITED;
         boolean isFixed = false;
         switch (next()) {
             case '*' -> {}
@@ -192,7 +192,7 @@ final class RegexParser {
             default -> {
                 min = count();
                 isFixed = !skip(",");
-                max = isFixed ? min : sees("}") ? Re.UNLIMITED : count();
+                max = isFixed ? min : sees("}") ? RegexNode.UNLIMITED : count();
                 if (!skip("}")) {
                     throw RegexErrors.braces();
                 }
@@ -205,7 +205,7 @@ final class RegexParser {
         if (max == 0) {
             return EMPTY;
         }
-        return new Re.Repeat(
+        return new RegexNode.Repeat(
                 part,
                 min,
                 max,
@@ -227,32 +227,32 @@ final class RegexParser {
         return value;
     }
 
-    private Re atom() {
+    private RegexNode atom() {
         if (seesQuantifier()) {
             throw RegexErrors.quantifier();
         }
         int c = next();
         return switch (c) {
             case '(' -> parenthesis();
-            case '.' -> new Re.One(CharSet.of(x -> !options.isDotLimited() || x != '\n'));
+            case '.' -> new RegexNode.One(CharSet.of(x -> !options.isDotLimited() || x != '\n'));
             case '[' -> bracket();
-            case '^' -> new Re.Place(options.hasLines() ? Edge.LINE_START : Edge.TEXT_START);
-            case '$' -> new Re.Place(options.hasLines() ? Edge.LINE_END : Edge.TEXT_END);
+            case '^' -> new RegexNode.Place(options.hasLines() ? Edge.LINE_START : Edge.TEXT_START);
+            case '$' -> new RegexNode.Place(options.hasLines() ? Edge.LINE_END : Edge.TEXT_END);
             case '\\' -> escape();
             default -> character(c);
         };
     }
 
-    private Re parenthesis() {
+    private RegexNode parenthesis() {
         if (options.dialect() == 'a' && skip("?")) {
             if (skip(":")) {
                 // A part of its own, so that even a place in there may be repeated.
-                return new Re.Sequence(List.of(closed(alternatives(false))));
+                return new RegexNode.Sequence(List.of(closed(alternatives(false))));
             }
             boolean isBehind = skip("<");
             if (sees("=") || sees("!")) {
                 boolean isNegative = next() == '!';
-                return new Re.Look(inLook(), isBehind, isNegative);
+                return new RegexNode.Look(inLook(), isBehind, isNegative);
             }
             throw RegexErrors.quantifier();
         }
@@ -263,38 +263,38 @@ final class RegexParser {
         int number = groups.size();
         var part = closed(alternatives(false));
         groups.set(number - 1, part);
-        return new Re.Group(number, part);
+        return new RegexNode.Group(number, part);
     }
 
     /// Parentheses in there capture nothing.
-    private Re inLook() {
+    private RegexNode inLook() {
         lookDepth++;
         var part = closed(alternatives(false));
         lookDepth--;
         return part;
     }
 
-    private Re closed(Re part) {
+    private RegexNode closed(RegexNode part) {
         if (!skip(")")) {
             throw RegexErrors.parentheses();
         }
         return part;
     }
 
-    private Re bracket() {
+    private RegexNode bracket() {
         if (skip("[:<:]]")) {
-            return new Re.Place(Edge.WORD_START);
+            return new RegexNode.Place(Edge.WORD_START);
         }
         if (skip("[:>:]]")) {
-            return new Re.Place(Edge.WORD_END);
+            return new RegexNode.Place(Edge.WORD_END);
         }
         var bracket = new BracketParser(pattern, at, options);
         var set = bracket.parse();
         at = bracket.end();
-        return new Re.One(set);
+        return new RegexNode.One(set);
     }
 
-    private Re escape() {
+    private RegexNode escape() {
         if (at == pattern.length()) {
             throw RegexErrors.escape();
         }
@@ -302,15 +302,15 @@ final class RegexParser {
             return character(next());
         }
         char c = pattern.charAt(at);
-        var set = Escapes.set(c);
+        var set = RegexEscapes.set(c);
         if (set != null) {
             at++;
-            return new Re.One(set);
+            return new RegexNode.One(set);
         }
-        var edge = Escapes.edge(c);
+        var edge = RegexEscapes.edge(c);
         if (edge != null) {
             at++;
-            return new Re.Place(edge);
+            return new RegexNode.Place(edge);
         }
         return c >= '1' && c <= '9' ? backReference() : escapedCharacter();
     }
@@ -319,8 +319,8 @@ final class RegexParser {
         return c < 0x80 && Character.isLetterOrDigit(c);
     }
 
-    private Re escapedCharacter() {
-        var escapes = new Escapes(pattern, at);
+    private RegexNode escapedCharacter() {
+        var escapes = new RegexEscapes(pattern, at);
         int c = escapes.character();
         at = escapes.end();
         return character(c);
@@ -328,7 +328,7 @@ final class RegexParser {
 
     /// One digit always refers back; more only if there are so many groups, else they are an octal
     /// code.
-    private Re backReference() {
+    private RegexNode backReference() {
         int end = at;
         int number = 0;
         while (end < pattern.length() && Ascii.isDigit(pattern.charAt(end)) && number < 1_000) {
@@ -342,6 +342,6 @@ final class RegexParser {
         if (group == null) {
             throw RegexErrors.backReference();
         }
-        return new Re.BackReference(number, group);
+        return new RegexNode.BackReference(number, group);
     }
 }

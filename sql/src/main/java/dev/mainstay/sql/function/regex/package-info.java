@@ -1,10 +1,10 @@
 /// PostgreSQL's regular expressions, and the functions over them.
 ///
-/// A pattern is read to a tree ([RegexParser], [Re]). Automata made from it ([Program],
+/// A pattern is read to a tree ([RegexParser], [RegexNode]). Automata made from it ([NfaProgram],
 /// [Automaton]) find where a match begins and ends, in time proportional to the text, whatever the
-/// pattern. Only if someone asks for the parts in parentheses the match is taken apart ([Piece]),
-/// by PostgreSQL's rules for longest and shortest parts. Back references are the exception: they
-/// can take long, so their steps are counted.
+/// pattern. Only if someone asks for the parts in parentheses the match is taken apart
+/// ([SubExpression]), by PostgreSQL's rules for longest and shortest parts. Back references are the
+/// exception: they can take long, so their steps are counted.
 @NullMarked
 package dev.mainstay.sql.function.regex;
 

@@ -1,7 +1,8 @@
 package dev.mainstay.sql.function.session;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.AdvisoryLocks;
 import org.jspecify.annotations.Nullable;
 
 /// `pg_advisory_lock` and its relatives: each with one 8-byte number or two 4-byte ones.
@@ -46,7 +47,7 @@ public final class LockFunctions {
     }
 
     private static Object lock(
-            Call call,
+            CallSite call,
             AdvisoryLocks.LockNumber id,
             boolean isShared,
             boolean isOfTransaction,
@@ -55,8 +56,8 @@ public final class LockFunctions {
         return waits ? "" : (Object) isTaken;
     }
 
-    private static AdvisoryLocks locks(Call call) {
-        return call.env().service(AdvisoryLocks.class);
+    private static AdvisoryLocks locks(CallSite call) {
+        return call.env().session().advisoryLocks();
     }
 
     private static AdvisoryLocks.LockNumber id(@Nullable Object number) {

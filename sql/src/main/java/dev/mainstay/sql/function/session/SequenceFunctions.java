@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.session;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
-import dev.mainstay.sql.function.Sequences;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.Sequences;
 import org.jspecify.annotations.Nullable;
 
 /// `nextval` and its relatives. All are strict.
@@ -20,8 +20,8 @@ public final class SequenceFunctions {
                         (call, arguments) -> set(call, arguments[0], arguments[1], arguments[2]));
     }
 
-    private static Sequences sequences(Call call) {
-        return call.env().service(Sequences.class);
+    private static Sequences sequences(CallSite call) {
+        return call.env().engine().sequences();
     }
 
     private static int sequence(@Nullable Object oid) {
@@ -29,7 +29,10 @@ public final class SequenceFunctions {
     }
 
     private static @Nullable Object set(
-            Call call, @Nullable Object oid, @Nullable Object value, @Nullable Object isCalled) {
+            CallSite call,
+            @Nullable Object oid,
+            @Nullable Object value,
+            @Nullable Object isCalled) {
         long number = value instanceof Long known ? known : 0;
         sequences(call).set(sequence(oid), number, Boolean.TRUE.equals(isCalled));
         return value;

@@ -1,14 +1,16 @@
 package dev.mainstay.sql.function.session;
 
-import static dev.mainstay.sql.function.Arguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.int8;
 
 import dev.mainstay.sql.error.Notice;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
-import dev.mainstay.sql.function.TriggerCalls;
-import dev.mainstay.sql.function.session.Signals.Signal;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.Backend;
+import dev.mainstay.sql.service.BackendSignals.Signal;
+import dev.mainstay.sql.service.Backends;
+import dev.mainstay.sql.service.NotificationChannels;
 import dev.mainstay.sql.setting.ServerVersion;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
@@ -29,13 +31,11 @@ public final class SessionFunctions {
                 .zero("session_user", call -> backend(call).sessionUser())
                 .zero("current_database", call -> backend(call).database())
                 .zero("pg_backend_pid", call -> backend(call).processId())
-                .zero("pg_trigger_depth", call -> call.env().service(TriggerCalls.class).depth())
+                .zero("pg_trigger_depth", call -> call.env().triggers().depth())
                 .zero("pg_is_in_recovery", call -> backend(call).isInRecovery())
                 .zero("pg_client_encoding", call -> call.env().setting("client_encoding"))
                 .zero("getdatabaseencoding", _ -> "UTF8")
-                .zero(
-                        "pg_export_snapshot",
-                        call -> call.env().service(Backend.class).exportSnapshot())
+                .zero("pg_export_snapshot", call -> call.env().session().backend().exportSnapshot())
                 .zero("pg_current_xact_id", SessionFunctions::transactionId)
                 .zero(
                         "pg_current_xact_id_if_assigned",
@@ -69,7 +69,7 @@ public final class SessionFunctions {
         registerChannels(builtins);
     }
 
-    private static @Nullable Object host(Call call, boolean isServer) {
+    private static @Nullable Object host(CallSite call, boolean isServer) {
         var address = backend(call).address(isServer);
         return address == null
                 ? null
@@ -86,7 +86,7 @@ public final class SessionFunctions {
                 .zero("pg_notification_queue_usage", _ -> 0.0);
     }
 
-    private static Object transactionId(Call call) {
+    private static Object transactionId(CallSite call) {
         if (backend(call).isStandby() && !backend(call).hasTransactionId()) {
             throw new SqlException(
                     SqlState.READ_ONLY_SQL_TRANSACTION,
@@ -95,16 +95,16 @@ public final class SessionFunctions {
         return backend(call).transactionId();
     }
 
-    private static Backend backend(Call call) {
-        return call.env().service(Backend.class);
+    private static Backend backend(CallSite call) {
+        return call.env().session().backend();
     }
 
-    private static Backends backends(Call call) {
-        return call.env().service(Backends.class);
+    private static Backends backends(CallSite call) {
+        return call.env().session().backends();
     }
 
-    private static Channels channels(Call call) {
-        return call.env().service(Channels.class);
+    private static NotificationChannels channels(CallSite call) {
+        return call.env().session().channels();
     }
 
     /// An argument of a strict function.
@@ -115,11 +115,12 @@ public final class SessionFunctions {
         return argument;
     }
 
-    private static Object cancel(Call call, @Nullable Object process) {
+    private static Object cancel(CallSite call, @Nullable Object process) {
         return send(call, Signal.CANCEL, null, process);
     }
 
-    private static Object terminate(Call call, @Nullable Object process, @Nullable Object timeout) {
+    private static Object terminate(
+            CallSite call, @Nullable Object process, @Nullable Object timeout) {
         if ((Long) of(timeout) < 0) {
             throw new SqlException(
                     SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "\"timeout\" must not be negative");
@@ -128,13 +129,12 @@ public final class SessionFunctions {
     }
 
     private static boolean send(
-            Call call, Signal signal, @Nullable Object member, @Nullable Object process) {
+            CallSite call, Signal signal, @Nullable Object member, @Nullable Object process) {
         int id = (Integer) of(process);
-        return call.env().service(Signals.class).send(signal, (String) member, id)
-                || absent(call, id);
+        return call.env().session().signals().send(signal, (String) member, id) || absent(call, id);
     }
 
-    private static Object forgetStatements(Call call) {
+    private static Object forgetStatements(CallSite call) {
         if (!backend(call).isSuperuser()) {
             throw new SqlException(
                     SqlState.INSUFFICIENT_PRIVILEGE,
@@ -144,7 +144,7 @@ public final class SessionFunctions {
         return "";
     }
 
-    private static boolean absent(Call call, int process) {
+    private static boolean absent(CallSite call, int process) {
         call.env()
                 .tell(
                         Notice.warning(
@@ -154,7 +154,7 @@ public final class SessionFunctions {
     }
 
     /// Sleeps in short pieces, so that it can be cancelled.
-    private static Object sleep(Call call, double seconds) {
+    private static Object sleep(CallSite call, double seconds) {
         long end = System.nanoTime() + (long) (seconds * MILLIS * 1_000_000);
         for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
             call.env().checkCancelled();
@@ -169,7 +169,7 @@ public final class SessionFunctions {
         return "";
     }
 
-    private static Object setting(Call call, String name) {
+    private static Object setting(CallSite call, String name) {
         var value = call.env().setting(name);
         if (value == null) {
             throw new SqlException(
@@ -180,12 +180,12 @@ public final class SessionFunctions {
     }
 
     private static @Nullable Object setting(
-            Call call, @Nullable Object name, @Nullable Object isMissingFine) {
+            CallSite call, @Nullable Object name, @Nullable Object isMissingFine) {
         var text = of(name).toString();
         return (Boolean) of(isMissingFine) ? call.env().setting(text) : setting(call, text);
     }
 
-    private static Object set(Call call, @Nullable Object[] arguments) {
+    private static Object set(CallSite call, @Nullable Object[] arguments) {
         var name = arguments[0];
         if (name == null) {
             throw new SqlException(SqlState.NULL_VALUE_NOT_ALLOWED, "SET requires parameter name");
@@ -195,7 +195,8 @@ public final class SessionFunctions {
         return call.env().set(name.toString(), value == null ? null : value.toString(), isLocal);
     }
 
-    private static Object notify(Call call, @Nullable Object channel, @Nullable Object payload) {
+    private static Object notify(
+            CallSite call, @Nullable Object channel, @Nullable Object payload) {
         channels(call)
                 .send(
                         channel == null ? "" : channel.toString(),

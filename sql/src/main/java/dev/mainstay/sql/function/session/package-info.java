@@ -1,5 +1,5 @@
-/// Functions about the session that calls them and its neighbours, and the services by which they
-/// reach it: found with `Env.service`, given by `sql.session`.
+/// Functions about the calling session and the other sessions of its node: settings, signals,
+/// advisory locks and sequences.
 @NullMarked
 package dev.mainstay.sql.function.session;
 

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.function.text;
 
-import static dev.mainstay.sql.function.Arguments.bool;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -162,13 +162,14 @@ public final class BitFunctions {
         builtins.many(
                         "bitsubstr",
                         (_, a) -> {
-                            var slice = Slice.of(int4(a[1]), int4(a[2]), bits(a[0]).length());
+                            var slice =
+                                    SubstringRange.of(int4(a[1]), int4(a[2]), bits(a[0]).length());
                             return slice(bits(a[0]), slice.start(), slice.end());
                         })
                 .two(
                         "bitsubstr_no_len",
                         (_, a, b) -> {
-                            var slice = Slice.of(int4(b), bits(a).length());
+                            var slice = SubstringRange.of(int4(b), bits(a).length());
                             return slice(bits(a), slice.start(), slice.end());
                         })
                 .many(
@@ -182,7 +183,7 @@ public final class BitFunctions {
     }
 
     private static BitString overlay(BitString value, BitString by, int from, int count) {
-        var slice = Slice.ofOverlay(from, count, value.length());
+        var slice = SubstringRange.ofOverlay(from, count, value.length());
         return concat(
                 concat(slice(value, 0, slice.start()), by),
                 slice(value, slice.end(), value.length()));

@@ -1,14 +1,14 @@
 package dev.mainstay.sql.function.text;
 
-import static dev.mainstay.sql.function.Arguments.bytes;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.bytes;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Bytes;
-import dev.mainstay.sql.type.Room;
+import dev.mainstay.sql.type.ValueLimit;
 import java.util.Arrays;
 
 /// Lengths, parts and single bits of bytea.
@@ -39,7 +39,7 @@ public final class ByteFunctions {
         for (byte[] part : parts) {
             length += part.length;
         }
-        Room.check(length);
+        ValueLimit.check(length);
         var all = new byte[(int) length];
         int at = 0;
         for (byte[] part : parts) {
@@ -63,11 +63,13 @@ public final class ByteFunctions {
                         "bytea_substr",
                         (_, a) -> {
                             var value = bytes(a[0]);
-                            return slice(value, Slice.of(int4(a[1]), int4(a[2]), value.length()));
+                            return slice(
+                                    value,
+                                    SubstringRange.of(int4(a[1]), int4(a[2]), value.length()));
                         })
                 .two(
                         "bytea_substr_no_len",
-                        (_, a, b) -> slice(bytes(a), Slice.of(int4(b), bytes(a).length())))
+                        (_, a, b) -> slice(bytes(a), SubstringRange.of(int4(b), bytes(a).length())))
                 .many(
                         "byteaoverlay",
                         (_, a) -> overlay(bytes(a[0]), bytes(a[1]), int4(a[2]), int4(a[3])))
@@ -81,12 +83,12 @@ public final class ByteFunctions {
                                         bytes(a[1]).length()));
     }
 
-    private static Bytes slice(Bytes value, Slice slice) {
+    private static Bytes slice(Bytes value, SubstringRange slice) {
         return Bytes.wrap(Arrays.copyOfRange(value.bytes(), slice.start(), slice.end()));
     }
 
     private static Bytes overlay(Bytes value, Bytes by, int from, int count) {
-        var slice = Slice.ofOverlay(from, count, value.length());
+        var slice = SubstringRange.ofOverlay(from, count, value.length());
         return concat(
                 Arrays.copyOf(value.bytes(), slice.start()),
                 by.bytes(),

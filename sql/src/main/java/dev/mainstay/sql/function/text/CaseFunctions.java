@@ -1,6 +1,6 @@
 package dev.mainstay.sql.function.text;
 
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
 import java.util.function.IntUnaryOperator;

@@ -3,11 +3,11 @@ package dev.mainstay.sql.function.text;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.ArrayCodec;
 import dev.mainstay.sql.type.Ascii;
 import dev.mainstay.sql.type.Formats;
-import dev.mainstay.sql.type.Identifiers;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import dev.mainstay.sql.type.PgType;
@@ -20,7 +20,7 @@ public final class FormatFunction {
 
     private static final String HINT = "For a single \"%\" use \"%%\".";
 
-    private final Call call;
+    private final CallSite call;
     private final String format;
 
     /// The arguments behind the format, from 1.
@@ -30,7 +30,7 @@ public final class FormatFunction {
     private int at;
     private int lastArgument;
 
-    private FormatFunction(Call call, String format, @Nullable Object[] values) {
+    private FormatFunction(CallSite call, String format, @Nullable Object[] values) {
         this.call = call;
         this.format = format;
         this.values = values;
@@ -41,7 +41,7 @@ public final class FormatFunction {
                 .one("text_format_nv", (call, a) -> format(call, new @Nullable Object[] {a}));
     }
 
-    private static @Nullable String format(Call call, @Nullable Object[] arguments) {
+    private static @Nullable String format(CallSite call, @Nullable Object[] arguments) {
         var format = (String) arguments[0];
         if (format == null) {
             return null;
@@ -198,7 +198,7 @@ public final class FormatFunction {
         }
         var text = call.format(type(argument), value);
         return switch (conversion) {
-            case 'I' -> Identifiers.quote(text);
+            case 'I' -> IdentifierQuoting.quote(text);
             case 'L' -> QuoteFunctions.literal(text);
             default -> text;
         };

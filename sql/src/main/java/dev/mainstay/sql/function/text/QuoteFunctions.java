@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.text;
 
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
-import dev.mainstay.sql.type.Identifiers;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -14,14 +14,14 @@ public final class QuoteFunctions {
     private QuoteFunctions() {}
 
     public static void register(Builtins builtins) {
-        builtins.one("quote_ident", (_, a) -> Identifiers.quote(text(a)))
+        builtins.one("quote_ident", (_, a) -> IdentifierQuoting.quote(text(a)))
                 .one("quote_literal", (_, a) -> literal(text(a)))
                 .one("quote_nullable", (_, a) -> a == null ? "NULL" : literal(text(a)))
                 .one("#1285", (call, a) -> literal(asText(call, a)))
                 .one("#1290", (call, a) -> a == null ? "NULL" : literal(asText(call, a)));
     }
 
-    private static String asText(Call call, @Nullable Object value) {
+    private static String asText(CallSite call, @Nullable Object value) {
         return call.toText(call.argumentType(0), Objects.requireNonNull(value));
     }
 

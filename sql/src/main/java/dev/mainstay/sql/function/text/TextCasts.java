@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function.text;
 
-import static dev.mainstay.sql.function.Arguments.bool;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Formats;

@@ -2,7 +2,7 @@ package dev.mainstay.sql.function.text;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.Room;
+import dev.mainstay.sql.type.ValueLimit;
 
 /// What functions over text complain about.
 final class TextErrors {
@@ -29,6 +29,6 @@ final class TextErrors {
         if (bytes > MAX_BYTES) {
             throw limit("requested length too large");
         }
-        Room.check(bytes);
+        ValueLimit.check(bytes);
     }
 }

@@ -1,13 +1,13 @@
 package dev.mainstay.sql.function.text;
 
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.int8;
-import static dev.mainstay.sql.function.Arguments.text;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.int8;
+import static dev.mainstay.sql.function.StrictArguments.text;
 
 import dev.mainstay.sql.error.Interrupts;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.type.Room;
 import dev.mainstay.sql.type.Texts;
+import dev.mainstay.sql.type.ValueLimit;
 
 /// Lengths, parts and repetitions of text.
 public final class TextFunctions {
@@ -35,7 +35,7 @@ public final class TextFunctions {
     }
 
     private static String concat(String a, String b) {
-        Room.check((long) a.length() + b.length());
+        ValueLimit.check((long) a.length() + b.length());
         return a.concat(b);
     }
 
@@ -77,18 +77,18 @@ public final class TextFunctions {
     }
 
     private static String substring(String text, int from, int count) {
-        var slice = Slice.of(from, count, Texts.length(text));
+        var slice = SubstringRange.of(from, count, Texts.length(text));
         return slice(text, slice.start(), slice.end());
     }
 
     private static String substring(String text, int from) {
-        var slice = Slice.of(from, Texts.length(text));
+        var slice = SubstringRange.of(from, Texts.length(text));
         return slice(text, slice.start(), slice.end());
     }
 
     private static String overlay(String text, String by, int from, int count) {
         int length = Texts.length(text);
-        var slice = Slice.ofOverlay(from, count, length);
+        var slice = SubstringRange.ofOverlay(from, count, length);
         return slice(text, 0, slice.start()) + by + slice(text, slice.end(), length);
     }
 
@@ -121,7 +121,7 @@ public final class TextFunctions {
             for (int at = text.indexOf(from); at >= 0; count++) {
                 at = text.indexOf(from, at + from.length());
             }
-            Room.check(text.length() + count * (long) (to.length() - from.length()));
+            ValueLimit.check(text.length() + count * (long) (to.length() - from.length()));
         }
         return text.replace(from, to);
     }
@@ -129,7 +129,7 @@ public final class TextFunctions {
     /// Each character of `from` becomes the one at its place in `to`, or goes.
     private static String translate(String text, String from, String to) {
         var result = new StringBuilder(text.length());
-        Room.check((long) from.length() + to.length());
+        ValueLimit.check((long) from.length() + to.length());
         int[] source = from.codePoints().toArray();
         int[] target = to.codePoints().toArray();
         for (int i = 0; i < text.length(); ) {

@@ -1,21 +1,21 @@
 package dev.mainstay.sql.function.time;
 
-import static dev.mainstay.sql.function.time.Values.date;
-import static dev.mainstay.sql.function.time.Values.interval;
-import static dev.mainstay.sql.function.time.Values.micros;
-import static dev.mainstay.sql.function.time.Values.timeTz;
-import static dev.mainstay.sql.function.time.Values.zone;
+import static dev.mainstay.sql.function.time.TimeArguments.date;
+import static dev.mainstay.sql.function.time.TimeArguments.interval;
+import static dev.mainstay.sql.function.time.TimeArguments.micros;
+import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
+import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.function.Arguments;
 import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.StrictArguments;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Parts;
+import dev.mainstay.sql.type.time.DateTimeParts;
+import dev.mainstay.sql.type.time.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /// `+` and `-` with dates, times and timestamps.
@@ -33,16 +33,16 @@ final class DateArithmetic {
 
     private static void dates(Builtins builtins) {
         builtins.two("date_mi", (_, a, b) -> subtract(date(a), date(b)))
-                .two("date_pli", (_, a, b) -> add(date(a), Arguments.int4(b)))
-                .two("date_mii", (_, a, b) -> add(date(a), -(long) Arguments.int4(b)))
-                .two("#2550", (_, a, b) -> add(date(b), Arguments.int4(a)))
+                .two("date_pli", (_, a, b) -> add(date(a), StrictArguments.int4(b)))
+                .two("date_mii", (_, a, b) -> add(date(a), -(long) StrictArguments.int4(b)))
+                .two("#2550", (_, a, b) -> add(date(b), StrictArguments.int4(a)))
                 .two(
                         "date_pl_interval",
-                        (_, a, b) -> add(Moments.ofDate(date(a)), interval(b), null))
+                        (_, a, b) -> add(Timestamps.ofDate(date(a)), interval(b), null))
                 .two(
                         "date_mi_interval",
-                        (_, a, b) -> subtract(Moments.ofDate(date(a)), interval(b), null))
-                .two("#2546", (_, a, b) -> add(Moments.ofDate(date(b)), interval(a), null));
+                        (_, a, b) -> subtract(Timestamps.ofDate(date(a)), interval(b), null))
+                .two("#2546", (_, a, b) -> add(Timestamps.ofDate(date(b)), interval(a), null));
     }
 
     private static void times(Builtins builtins) {
@@ -70,7 +70,7 @@ final class DateArithmetic {
     }
 
     private static int subtract(int a, int b) {
-        if (!Moments.isFiniteDate(a) || !Moments.isFiniteDate(b)) {
+        if (!Timestamps.isFiniteDate(a) || !Timestamps.isFiniteDate(b)) {
             throw new SqlException(
                     SqlState.DATETIME_FIELD_OVERFLOW, "cannot subtract infinite dates");
         }
@@ -78,18 +78,18 @@ final class DateArithmetic {
     }
 
     private static int add(int date, long days) {
-        if (!Moments.isFiniteDate(date)) {
+        if (!Timestamps.isFiniteDate(date)) {
             return date;
         }
         long sum = date + days;
-        if (sum != (int) sum || !Moments.isValidDate((int) sum)) {
-            throw Moments.dateOutOfRange();
+        if (sum != (int) sum || !Timestamps.isValidDate((int) sum)) {
+            throw Timestamps.dateOutOfRange();
         }
         return (int) sum;
     }
 
     static long ofDay(long time) {
-        return Math.floorMod(time, Moments.DAY);
+        return Math.floorMod(time, Timestamps.DAY);
     }
 
     private static TimeTz add(TimeTz time, long micros) {
@@ -97,11 +97,11 @@ final class DateArithmetic {
     }
 
     private static Interval subtract(long a, long b) {
-        if (!Moments.isFinite(a) || !Moments.isFinite(b)) {
+        if (!Timestamps.isFinite(a) || !Timestamps.isFinite(b)) {
             throw new SqlException(
                     SqlState.DATETIME_FIELD_OVERFLOW, "cannot subtract infinite timestamps");
         }
-        return Intervals.justifyHours(new Interval(0, 0, a - b));
+        return IntervalArithmetic.justifyHours(new Interval(0, 0, a - b));
     }
 
     static long subtract(long timestamp, Interval span, @Nullable Zone zone) {
@@ -111,7 +111,7 @@ final class DateArithmetic {
     /// Adds months first, then days, then the time. With a zone months and days move its clocks;
     /// the time is absolute.
     static long add(long timestamp, Interval span, @Nullable Zone zone) {
-        if (!Moments.isFinite(timestamp)) {
+        if (!Timestamps.isFinite(timestamp)) {
             return timestamp;
         }
         long sum = timestamp;
@@ -120,39 +120,39 @@ final class DateArithmetic {
         }
         if (span.days() != 0) {
             long local = fromZone(sum, zone);
-            long days = Math.floorDiv(local, Moments.DAY) + span.days();
+            long days = Math.floorDiv(local, Timestamps.DAY) + span.days();
             long limit = Integer.MAX_VALUE - Julian.EPOCH;
             if (days > limit || days < -Julian.EPOCH) {
-                throw Moments.outOfRange();
+                throw Timestamps.outOfRange();
             }
-            sum = toZone(Moments.at(days, Math.floorMod(local, Moments.DAY)), zone);
+            sum = toZone(Timestamps.at(days, Math.floorMod(local, Timestamps.DAY)), zone);
         }
         long result = sum + span.micros();
         boolean hasOverflow = ((sum ^ result) & (span.micros() ^ result)) < 0;
-        if (hasOverflow || !Moments.isValid(result)) {
-            throw Moments.outOfRange();
+        if (hasOverflow || !Timestamps.isValid(result)) {
+            throw Timestamps.outOfRange();
         }
         return result;
     }
 
     private static long fromZone(long timestamp, @Nullable Zone zone) {
-        return zone == null ? timestamp : Moments.toLocal(timestamp, zone);
+        return zone == null ? timestamp : Timestamps.toLocal(timestamp, zone);
     }
 
     private static long toZone(long local, @Nullable Zone zone) {
-        return zone == null ? local : Moments.fromLocal(local, zone);
+        return zone == null ? local : Timestamps.fromLocal(local, zone);
     }
 
     /// January 31st and a month is the last of February.
     private static long addMonths(long timestamp, int months) {
-        var parts = Parts.of(timestamp);
+        var parts = DateTimeParts.of(timestamp);
         long month = parts.month - 1L + months;
         parts.year += (int) Math.floorDiv(month, MONTHS);
         parts.month = Math.floorMod(month, MONTHS) + 1;
         parts.day = Math.min(parts.day, Julian.daysOfMonth(parts.year, parts.month));
         if (!Julian.isValid(parts.year, parts.month)) {
-            throw Moments.outOfRange();
+            throw Timestamps.outOfRange();
         }
-        return Moments.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay());
+        return Timestamps.at((long) parts.julianDay() - Julian.EPOCH, parts.timeOfDay());
     }
 }

@@ -1,19 +1,19 @@
 package dev.mainstay.sql.function.time;
 
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.time.Values.date;
-import static dev.mainstay.sql.function.time.Values.interval;
-import static dev.mainstay.sql.function.time.Values.micros;
-import static dev.mainstay.sql.function.time.Values.now;
-import static dev.mainstay.sql.function.time.Values.timeTz;
-import static dev.mainstay.sql.function.time.Values.zone;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.time.TimeArguments.date;
+import static dev.mainstay.sql.function.time.TimeArguments.interval;
+import static dev.mainstay.sql.function.time.TimeArguments.micros;
+import static dev.mainstay.sql.function.time.TimeArguments.now;
+import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
+import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.Zone;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Precision;
+import dev.mainstay.sql.type.time.SecondsPrecision;
+import dev.mainstay.sql.type.time.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /// Casts between dates, times, timestamps and intervals, and to a precision.
@@ -25,23 +25,25 @@ final class TimeCasts {
         toTimestamps(builtins);
         fromTimestamps(builtins);
         times(builtins);
-        builtins.two("timestamp_scale", (_, a, b) -> Precision.timestamp(micros(a), int4(b)))
-                .two("timestamptz_scale", (_, a, b) -> Precision.timestamp(micros(a), int4(b)))
-                .two("time_scale", (_, a, b) -> Precision.time(micros(a), int4(b)))
+        builtins.two("timestamp_scale", (_, a, b) -> SecondsPrecision.timestamp(micros(a), int4(b)))
+                .two(
+                        "timestamptz_scale",
+                        (_, a, b) -> SecondsPrecision.timestamp(micros(a), int4(b)))
+                .two("time_scale", (_, a, b) -> SecondsPrecision.time(micros(a), int4(b)))
                 .two(
                         "timetz_scale",
                         (_, a, b) -> {
                             var time = timeTz(a);
-                            long micros = Precision.time(time.micros(), int4(b));
+                            long micros = SecondsPrecision.time(time.micros(), int4(b));
                             return new TimeTz(micros, time.secondsWest());
                         })
-                .one("date_finite", (_, a) -> Moments.isFiniteDate(date(a)))
-                .one("timestamp_finite", (_, a) -> Moments.isFinite(micros(a)));
+                .one("date_finite", (_, a) -> Timestamps.isFiniteDate(date(a)))
+                .one("timestamp_finite", (_, a) -> Timestamps.isFinite(micros(a)));
     }
 
     private static void toTimestamps(Builtins builtins) {
-        builtins.one("date_timestamp", (_, a) -> Moments.ofDate(date(a)))
-                .one("date_timestamptz", (call, a) -> toUtc(Moments.ofDate(date(a)), zone(call)))
+        builtins.one("date_timestamp", (_, a) -> Timestamps.ofDate(date(a)))
+                .one("date_timestamptz", (call, a) -> toUtc(Timestamps.ofDate(date(a)), zone(call)))
                 .one("timestamp_timestamptz", (call, a) -> toUtc(micros(a), zone(call)))
                 .two("datetime_timestamp", (_, a, b) -> join(date(a), micros(b)))
                 .two("#1296", (_, a, b) -> join(date(b), micros(a)))
@@ -51,10 +53,10 @@ final class TimeCasts {
     }
 
     private static void fromTimestamps(Builtins builtins) {
-        builtins.one("timestamp_date", (_, a) -> Moments.toDate(micros(a)))
+        builtins.one("timestamp_date", (_, a) -> Timestamps.toDate(micros(a)))
                 .one(
                         "timestamptz_date",
-                        (call, a) -> Moments.toDate(toLocal(micros(a), zone(call))))
+                        (call, a) -> Timestamps.toDate(toLocal(micros(a), zone(call))))
                 .one("timestamptz_timestamp", (call, a) -> toLocal(micros(a), zone(call)))
                 .one("timestamp_time", (_, a) -> timeOfDay(micros(a)))
                 .one("timestamptz_time", (call, a) -> timeOfDay(toLocal(micros(a), zone(call))))
@@ -69,40 +71,41 @@ final class TimeCasts {
                         "time_timetz",
                         (call, a) -> {
                             // The offset is that of this time today.
-                            long today = Moments.toDate(Moments.toLocal(now(call), zone(call)));
-                            long local = today * Moments.DAY + micros(a);
-                            var span = zone(call).atLocal(Moments.unixSeconds(local));
+                            long today =
+                                    Timestamps.toDate(Timestamps.toLocal(now(call), zone(call)));
+                            long local = today * Timestamps.DAY + micros(a);
+                            var span = zone(call).atLocal(Timestamps.unixSeconds(local));
                             return new TimeTz(micros(a), -span.offset());
                         });
     }
 
     static long toUtc(long local, Zone zone) {
-        return Moments.isFinite(local) ? Moments.fromLocal(local, zone) : local;
+        return Timestamps.isFinite(local) ? Timestamps.fromLocal(local, zone) : local;
     }
 
     static long toLocal(long timestamp, Zone zone) {
-        return Moments.isFinite(timestamp) ? Moments.toLocal(timestamp, zone) : timestamp;
+        return Timestamps.isFinite(timestamp) ? Timestamps.toLocal(timestamp, zone) : timestamp;
     }
 
     private static long join(int date, long time) {
-        long midnight = Moments.ofDate(date);
-        return Moments.isFinite(midnight) ? Moments.at(date, time) : midnight;
+        long midnight = Timestamps.ofDate(date);
+        return Timestamps.isFinite(midnight) ? Timestamps.at(date, time) : midnight;
     }
 
     private static long join(int date, TimeTz time) {
-        return join(date, time.micros() + time.secondsWest() * Moments.SECOND);
+        return join(date, time.micros() + time.secondsWest() * Timestamps.SECOND);
     }
 
     private static @Nullable Long timeOfDay(long timestamp) {
-        return Moments.isFinite(timestamp) ? Math.floorMod(timestamp, Moments.DAY) : null;
+        return Timestamps.isFinite(timestamp) ? Math.floorMod(timestamp, Timestamps.DAY) : null;
     }
 
     private static @Nullable TimeTz withOffset(long timestamp, Zone zone) {
-        if (!Moments.isFinite(timestamp)) {
+        if (!Timestamps.isFinite(timestamp)) {
             return null;
         }
-        int offset = Moments.span(zone, timestamp).offset();
-        long local = timestamp + offset * Moments.SECOND;
-        return new TimeTz(Math.floorMod(local, Moments.DAY), -offset);
+        int offset = Timestamps.span(zone, timestamp).offset();
+        long local = timestamp + offset * Timestamps.SECOND;
+        return new TimeTz(Math.floorMod(local, Timestamps.DAY), -offset);
     }
 }

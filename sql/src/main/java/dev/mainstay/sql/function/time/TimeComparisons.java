@@ -1,17 +1,17 @@
 package dev.mainstay.sql.function.time;
 
-import static dev.mainstay.sql.function.time.Values.date;
-import static dev.mainstay.sql.function.time.Values.micros;
-import static dev.mainstay.sql.function.time.Values.zone;
+import static dev.mainstay.sql.function.time.TimeArguments.date;
+import static dev.mainstay.sql.function.time.TimeArguments.micros;
+import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
-import dev.mainstay.sql.function.Comparisons;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.ComparisonFunctions;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.Zone;
-import dev.mainstay.sql.type.time.Moments;
+import dev.mainstay.sql.type.time.Timestamps;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ final class TimeComparisons {
 
     /// As `Comparator`, but the session's time zone may matter.
     private interface Order {
-        int compare(Call call, @Nullable Object a, @Nullable Object b);
+        int compare(CallSite call, @Nullable Object a, @Nullable Object b);
     }
 
     private TimeComparisons() {}
@@ -46,7 +46,7 @@ final class TimeComparisons {
 
     private static void same(Builtins builtins, String type, int oid) {
         Codec codec = Types.get(oid).codec();
-        Comparisons.add(builtins, type + "_", "", type + "_cmp", codec::compare);
+        ComparisonFunctions.add(builtins, type + "_", "", type + "_cmp", codec::compare);
         builtins.two(type + "_larger", (_, a, b) -> order(codec, a, b) > 0 ? a : b)
                 .two(type + "_smaller", (_, a, b) -> order(codec, a, b) < 0 ? a : b);
     }
@@ -72,17 +72,18 @@ final class TimeComparisons {
 
     /// Dates go further than timestamps.
     private static int compare(int date, long timestamp, @Nullable Zone zone) {
-        if (Moments.isFiniteDate(date) && !Moments.hasTimestamp(date)) {
-            return timestamp == Moments.INFINITY ? -1 : 1;
+        if (Timestamps.isFiniteDate(date) && !Timestamps.hasTimestamp(date)) {
+            return timestamp == Timestamps.INFINITY ? -1 : 1;
         }
-        long midnight = Moments.ofDate(date);
+        long midnight = Timestamps.ofDate(date);
         return zone == null
                 ? Long.compare(midnight, timestamp)
                 : compare(midnight, timestamp, zone);
     }
 
     private static int compare(long local, long timestamp, Zone zone) {
-        long moment = Moments.isFinite(local) ? Moments.fromLocalUnchecked(local, zone) : local;
+        long moment =
+                Timestamps.isFinite(local) ? Timestamps.fromLocalUnchecked(local, zone) : local;
         return Long.compare(moment, timestamp);
     }
 }

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.time;
 
-import static dev.mainstay.sql.function.Arguments.float8;
-import static dev.mainstay.sql.function.Arguments.int4;
-import static dev.mainstay.sql.function.Arguments.text;
-import static dev.mainstay.sql.function.time.Values.now;
-import static dev.mainstay.sql.function.time.Values.zone;
+import static dev.mainstay.sql.function.StrictArguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.text;
+import static dev.mainstay.sql.function.time.TimeArguments.now;
+import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -12,7 +12,7 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Moments;
+import dev.mainstay.sql.type.time.Timestamps;
 import dev.mainstay.sql.type.time.ZoneOffset;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -33,16 +33,20 @@ final class TimeConstructors {
                 .many("make_date", (_, a) -> (int) date(int4(a[0]), int4(a[1]), int4(a[2])))
                 .many("make_time", (_, a) -> time(int4(a[0]), int4(a[1]), float8(a[2])))
                 .many("make_timestamp", (_, a) -> timestamp(a))
-                .many("make_timestamptz", (call, a) -> Moments.fromLocal(timestamp(a), zone(call)))
+                .many(
+                        "make_timestamptz",
+                        (call, a) -> Timestamps.fromLocal(timestamp(a), zone(call)))
                 .many(
                         "make_timestamptz_at_timezone",
-                        (_, a) -> Moments.fromLocal(timestamp(a), named(text(a[6]))))
+                        (_, a) -> Timestamps.fromLocal(timestamp(a), named(text(a[6]))))
                 .many("make_interval", (_, a) -> interval(a));
     }
 
     private static long clock() {
         var now = Instant.now();
-        return now.getEpochSecond() * Moments.SECOND + now.getNano() / 1000 + Moments.UNIX_EPOCH;
+        return now.getEpochSecond() * Timestamps.SECOND
+                + now.getNano() / 1000
+                + Timestamps.UNIX_EPOCH;
     }
 
     private static long ofUnixSeconds(double seconds) {
@@ -50,14 +54,14 @@ final class TimeConstructors {
             throw overflow("timestamp cannot be NaN");
         }
         if (Double.isInfinite(seconds)) {
-            return seconds > 0 ? Moments.INFINITY : Moments.MINUS_INFINITY;
+            return seconds > 0 ? Timestamps.INFINITY : Timestamps.MINUS_INFINITY;
         }
         double micros =
                 Math.rint(
                         (seconds - (Julian.EPOCH - Julian.UNIX_EPOCH) * DAY_SECONDS)
-                                * Moments.SECOND);
-        if (Math.abs(micros) >= Long.MAX_VALUE || !Moments.isValid((long) micros)) {
-            throw overflow("timestamp out of range: \"" + General.format(seconds) + "\"");
+                                * Timestamps.SECOND);
+        if (Math.abs(micros) >= Long.MAX_VALUE || !Timestamps.isValid((long) micros)) {
+            throw overflow("timestamp out of range: \"" + FloatFormat.format(seconds) + "\"");
         }
         return (long) micros;
     }
@@ -94,17 +98,17 @@ final class TimeConstructors {
     }
 
     private static long time(int hour, int minute, double second) {
-        double micros = Math.rint(second * Moments.SECOND);
+        double micros = Math.rint(second * Timestamps.SECOND);
         boolean isTime =
                 hour >= 0
                         && hour <= 24
                         && minute >= 0
                         && minute <= 59
                         && micros >= 0
-                        && micros <= Moments.MINUTE;
-        long time = hour * Moments.HOUR + minute * Moments.MINUTE + (long) micros;
-        if (!isTime || time > Moments.DAY) {
-            var seconds = General.format(second);
+                        && micros <= Timestamps.MINUTE;
+        long time = hour * Timestamps.HOUR + minute * Timestamps.MINUTE + (long) micros;
+        if (!isTime || time > Timestamps.DAY) {
+            var seconds = FloatFormat.format(second);
             throw overflow(
                     "time field value out of range: "
                             + hour
@@ -119,7 +123,7 @@ final class TimeConstructors {
     private static long timestamp(@Nullable Object[] a) {
         long days = date(int4(a[0]), int4(a[1]), int4(a[2]));
         long time = time(int4(a[3]), int4(a[4]), float8(a[5]));
-        return Moments.at(days, time);
+        return Timestamps.at(days, time);
     }
 
     private static Zone named(String name) {
@@ -136,12 +140,12 @@ final class TimeConstructors {
     private static Interval interval(@Nullable Object[] a) {
         double seconds = float8(a[6]);
         if (Double.isInfinite(seconds) || Double.isNaN(seconds)) {
-            throw Intervals.outOfRange();
+            throw IntervalArithmetic.outOfRange();
         }
         long micros =
-                int4(a[4]) * Moments.HOUR
-                        + int4(a[5]) * Moments.MINUTE
-                        + (long) Math.rint(seconds * Moments.SECOND);
+                int4(a[4]) * Timestamps.HOUR
+                        + int4(a[5]) * Timestamps.MINUTE
+                        + (long) Math.rint(seconds * Timestamps.SECOND);
         return new Interval(int4(a[0]) * 12 + int4(a[1]), int4(a[2]) * 7 + int4(a[3]), micros);
     }
 }

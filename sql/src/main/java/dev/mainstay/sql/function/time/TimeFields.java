@@ -1,11 +1,11 @@
 package dev.mainstay.sql.function.time;
 
-import static dev.mainstay.sql.function.Arguments.text;
-import static dev.mainstay.sql.function.time.Values.date;
-import static dev.mainstay.sql.function.time.Values.interval;
-import static dev.mainstay.sql.function.time.Values.micros;
-import static dev.mainstay.sql.function.time.Values.timeTz;
-import static dev.mainstay.sql.function.time.Values.zone;
+import static dev.mainstay.sql.function.StrictArguments.text;
+import static dev.mainstay.sql.function.time.TimeArguments.date;
+import static dev.mainstay.sql.function.time.TimeArguments.interval;
+import static dev.mainstay.sql.function.time.TimeArguments.micros;
+import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
+import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Interval;
@@ -14,9 +14,9 @@ import dev.mainstay.sql.type.TimeTz;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.IsoWeek;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Keywords.Unit;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Parts;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
+import dev.mainstay.sql.type.time.DateTimeParts;
+import dev.mainstay.sql.type.time.Timestamps;
 import org.jspecify.annotations.Nullable;
 
 /// EXTRACT, which answers a numeric, and `date_part`, which answers a float8.
@@ -24,7 +24,7 @@ final class TimeFields {
 
     private static final int MICROS = 6;
     private static final int MILLIS = 3;
-    private static final long UNIX_EPOCH_DAYS = Moments.UNIX_EPOCH / Moments.DAY;
+    private static final long UNIX_EPOCH_DAYS = Timestamps.UNIX_EPOCH / Timestamps.DAY;
     private static final long QUARTER_YEAR_DAYS = 1461;
 
     private TimeFields() {}
@@ -40,7 +40,8 @@ final class TimeFields {
                 .two("extract_interval", (_, a, b) -> ofInterval(text(a), interval(b)))
                 .two(
                         "#1384",
-                        (_, a, b) -> toFloat(ofTimestamp(text(a), Moments.ofDate(date(b)), null)))
+                        (_, a, b) ->
+                                toFloat(ofTimestamp(text(a), Timestamps.ofDate(date(b)), null)))
                 .two("time_part", (_, a, b) -> toFloat(ofTime(text(a), micros(b))))
                 .two("timetz_part", (_, a, b) -> partOfTimeTz(text(a), timeTz(b)))
                 .two("timestamp_part", (_, a, b) -> toFloat(ofTimestamp(text(a), micros(b), null)))
@@ -51,8 +52,8 @@ final class TimeFields {
     }
 
     private static @Nullable Double partOfTimeTz(String name, TimeTz time) {
-        return Units.of(name, Units.TIMETZ) == Unit.EPOCH
-                ? time.micros() / (double) Moments.SECOND + time.secondsWest()
+        return TimeUnits.of(name, TimeUnits.TIMETZ) == Unit.EPOCH
+                ? time.micros() / (double) Timestamps.SECOND + time.secondsWest()
                 : toFloat(ofTimeTz(name, time));
     }
 
@@ -69,20 +70,20 @@ final class TimeFields {
     }
 
     private static @Nullable Numeric ofDate(String name, int date) {
-        var unit = Units.of(name, Units.DATE);
+        var unit = TimeUnits.of(name, TimeUnits.DATE);
         if (unit == Unit.EPOCH) {
-            return Moments.isFiniteDate(date)
+            return Timestamps.isFiniteDate(date)
                     ? Numeric.of((date - UNIX_EPOCH_DAYS) * 86_400)
                     : infinite(unit, date > 0);
         }
-        boolean isDate = Units.isOfDate(unit);
+        boolean isDate = TimeUnits.isOfDate(unit);
         if (!isDate) {
-            throw Units.unsupported(name, Units.DATE);
+            throw TimeUnits.unsupported(name, TimeUnits.DATE);
         }
-        if (!Moments.isFiniteDate(date)) {
+        if (!Timestamps.isFiniteDate(date)) {
             return infinite(unit, date > 0);
         }
-        var parts = new Parts();
+        var parts = new DateTimeParts();
         parts.date(date + Julian.EPOCH);
         return unit == Unit.JULIAN
                 ? Numeric.of(parts.julianDay())
@@ -99,39 +100,40 @@ final class TimeFields {
     }
 
     private static @Nullable Numeric ofTimestamp(String name, long timestamp, @Nullable Zone zone) {
-        var type = zone == null ? Units.TIMESTAMP : Units.TIMESTAMPTZ;
-        var unit = Units.of(name, type);
+        var type = zone == null ? TimeUnits.TIMESTAMP : TimeUnits.TIMESTAMPTZ;
+        var unit = TimeUnits.of(name, type);
         boolean isOffset = unit == Unit.ZONE || unit == Unit.ZONE_HOUR || unit == Unit.ZONE_MINUTE;
-        boolean isKnown = isOffset ? zone != null : Units.isOfTime(unit) || Units.isOfDate(unit);
+        boolean isKnown =
+                isOffset ? zone != null : TimeUnits.isOfTime(unit) || TimeUnits.isOfDate(unit);
         if (!isKnown && unit != Unit.EPOCH) {
-            throw Units.unsupported(name, type);
+            throw TimeUnits.unsupported(name, type);
         }
-        if (!Moments.isFinite(timestamp)) {
+        if (!Timestamps.isFinite(timestamp)) {
             return infinite(unit, timestamp > 0);
         }
         if (unit == Unit.EPOCH) {
             return epoch(timestamp);
         }
-        int offset = zone == null ? 0 : Moments.span(zone, timestamp).offset();
+        int offset = zone == null ? 0 : Timestamps.span(zone, timestamp).offset();
         if (isOffset) {
             return Numeric.of(offsetField(unit, offset));
         }
-        var parts = Parts.of(timestamp + offset * Moments.SECOND);
-        if (Units.isOfTime(unit)) {
+        var parts = DateTimeParts.of(timestamp + offset * Timestamps.SECOND);
+        if (TimeUnits.isOfTime(unit)) {
             return timeField(unit, parts);
         }
         if (unit == Unit.JULIAN) {
             return Numeric.of(parts.julianDay())
-                    .add(Numeric.of(parts.timeOfDay()).divide(Numeric.of(Moments.DAY)));
+                    .add(Numeric.of(parts.timeOfDay()).divide(Numeric.of(Timestamps.DAY)));
         }
         return Numeric.of(calendarField(unit, parts));
     }
 
     private static Numeric epoch(long timestamp) {
-        long limit = Moments.INFINITY + Moments.UNIX_EPOCH;
+        long limit = Timestamps.INFINITY + Timestamps.UNIX_EPOCH;
         return timestamp < limit
-                ? Numeric.of(timestamp - Moments.UNIX_EPOCH, MICROS)
-                : Numeric.of(timestamp, MICROS).subtract(Numeric.of(Moments.UNIX_EPOCH, MICROS));
+                ? Numeric.of(timestamp - Timestamps.UNIX_EPOCH, MICROS)
+                : Numeric.of(timestamp, MICROS).subtract(Numeric.of(Timestamps.UNIX_EPOCH, MICROS));
     }
 
     private static int offsetField(Unit unit, int offset) {
@@ -142,7 +144,7 @@ final class TimeFields {
         };
     }
 
-    private static long calendarField(Unit unit, Parts parts) {
+    private static long calendarField(Unit unit, DateTimeParts parts) {
         int year = parts.year;
         return switch (unit) {
             case DAY -> parts.day;
@@ -163,8 +165,8 @@ final class TimeFields {
         };
     }
 
-    private static Numeric timeField(Unit unit, Parts parts) {
-        long seconds = parts.second * Moments.SECOND + parts.micros;
+    private static Numeric timeField(Unit unit, DateTimeParts parts) {
+        long seconds = parts.second * Timestamps.SECOND + parts.micros;
         return switch (unit) {
             case MICROSECOND -> Numeric.of(seconds);
             case MILLISECOND -> Numeric.of(seconds, MILLIS);
@@ -175,44 +177,44 @@ final class TimeFields {
     }
 
     private static Numeric ofTime(String name, long time) {
-        var unit = Units.of(name, Units.TIME);
+        var unit = TimeUnits.of(name, TimeUnits.TIME);
         if (unit == Unit.EPOCH) {
             return Numeric.of(time, MICROS);
         }
-        if (!Units.isOfTime(unit)) {
-            throw Units.unsupported(name, Units.TIME);
+        if (!TimeUnits.isOfTime(unit)) {
+            throw TimeUnits.unsupported(name, TimeUnits.TIME);
         }
-        var parts = new Parts();
+        var parts = new DateTimeParts();
         parts.time(time);
         return timeField(unit, parts);
     }
 
     private static Numeric ofTimeTz(String name, TimeTz time) {
-        var unit = Units.of(name, Units.TIMETZ);
+        var unit = TimeUnits.of(name, TimeUnits.TIMETZ);
         if (unit == Unit.ZONE || unit == Unit.ZONE_HOUR || unit == Unit.ZONE_MINUTE) {
             return Numeric.of(offsetField(unit, -time.secondsWest()));
         }
         if (unit == Unit.EPOCH) {
-            return Numeric.of(time.micros() + time.secondsWest() * Moments.SECOND, MICROS);
+            return Numeric.of(time.micros() + time.secondsWest() * Timestamps.SECOND, MICROS);
         }
-        if (!Units.isOfTime(unit)) {
-            throw Units.unsupported(name, Units.TIMETZ);
+        if (!TimeUnits.isOfTime(unit)) {
+            throw TimeUnits.unsupported(name, TimeUnits.TIMETZ);
         }
-        var parts = new Parts();
+        var parts = new DateTimeParts();
         parts.time(time.micros());
         return timeField(unit, parts);
     }
 
     private static Numeric ofInterval(String name, Interval value) {
-        var unit = Units.of(name, Units.INTERVAL);
+        var unit = TimeUnits.of(name, TimeUnits.INTERVAL);
         int years = value.months() / 12;
-        long seconds = value.micros() % Moments.MINUTE;
+        long seconds = value.micros() % Timestamps.MINUTE;
         return switch (unit) {
             case MICROSECOND -> Numeric.of(seconds);
             case MILLISECOND -> Numeric.of(seconds, MILLIS);
             case SECOND -> Numeric.of(seconds, MICROS);
-            case MINUTE -> Numeric.of(value.micros() / Moments.MINUTE % 60);
-            case HOUR -> Numeric.of(value.micros() / Moments.HOUR);
+            case MINUTE -> Numeric.of(value.micros() / Timestamps.MINUTE % 60);
+            case HOUR -> Numeric.of(value.micros() / Timestamps.HOUR);
             case DAY -> Numeric.of(value.days());
             case MONTH -> Numeric.of(value.months() % 12);
             case QUARTER -> Numeric.of(value.months() % 12 / 3 + 1);
@@ -221,7 +223,7 @@ final class TimeFields {
             case CENTURY -> Numeric.of(years / 100);
             case MILLENNIUM -> Numeric.of(years / 1000);
             case EPOCH -> epoch(value);
-            default -> throw Units.unsupported(name, Units.INTERVAL);
+            default -> throw TimeUnits.unsupported(name, TimeUnits.INTERVAL);
         };
     }
 

@@ -17,8 +17,8 @@ public final class TimeFunctions {
         TimeTruncation.register(builtins);
         TimeConstructors.register(builtins);
         TimeSeries.register(builtins);
-        Overlaps.register(builtins);
-        TimeRanges.register(builtins);
-        IntervalSum.register(builtins);
+        OverlapsFunctions.register(builtins);
+        TimeInRange.register(builtins);
+        IntervalAggregates.register(builtins);
     }
 }

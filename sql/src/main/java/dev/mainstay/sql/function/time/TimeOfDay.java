@@ -2,8 +2,8 @@ package dev.mainstay.sql.function.time;
 
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Parts;
+import dev.mainstay.sql.type.time.DateTimeParts;
+import dev.mainstay.sql.type.time.Timestamps;
 import java.util.Locale;
 
 /// What `timeofday` writes, as `Wed Feb 26 10:09:08.123456 2020 CET`.
@@ -15,8 +15,8 @@ final class TimeOfDay {
     private TimeOfDay() {}
 
     static String format(long timestamp, Zone zone) {
-        var span = Moments.span(zone, timestamp);
-        var parts = Parts.of(timestamp + span.offset() * Moments.SECOND);
+        var span = Timestamps.span(zone, timestamp);
+        var parts = DateTimeParts.of(timestamp + span.offset() * Timestamps.SECOND);
         return String.format(
                 Locale.ROOT,
                 "%s %s %02d %02d:%02d:%02d.%06d %04d %s",

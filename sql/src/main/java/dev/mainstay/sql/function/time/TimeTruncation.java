@@ -1,9 +1,9 @@
 package dev.mainstay.sql.function.time;
 
-import static dev.mainstay.sql.function.Arguments.text;
-import static dev.mainstay.sql.function.time.Values.interval;
-import static dev.mainstay.sql.function.time.Values.micros;
-import static dev.mainstay.sql.function.time.Values.zone;
+import static dev.mainstay.sql.function.StrictArguments.text;
+import static dev.mainstay.sql.function.time.TimeArguments.interval;
+import static dev.mainstay.sql.function.time.TimeArguments.micros;
+import static dev.mainstay.sql.function.time.TimeArguments.zone;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -11,9 +11,9 @@ import dev.mainstay.sql.function.Builtins;
 import dev.mainstay.sql.type.Interval;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Julian;
-import dev.mainstay.sql.type.time.Keywords.Unit;
-import dev.mainstay.sql.type.time.Moments;
-import dev.mainstay.sql.type.time.Parts;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
+import dev.mainstay.sql.type.time.DateTimeParts;
+import dev.mainstay.sql.type.time.Timestamps;
 
 /// `date_trunc` and `date_bin`.
 final class TimeTruncation {
@@ -26,7 +26,7 @@ final class TimeTruncation {
                 .many(
                         "timestamptz_trunc_zone",
                         (_, a) ->
-                                Moments.isFinite(micros(a[1]))
+                                Timestamps.isFinite(micros(a[1]))
                                         ? truncate(
                                                 text(a[0]),
                                                 micros(a[1]),
@@ -38,20 +38,24 @@ final class TimeTruncation {
     }
 
     private static long truncate(String name, long timestamp) {
-        if (!Moments.isFinite(timestamp)) {
+        if (!Timestamps.isFinite(timestamp)) {
             return timestamp;
         }
-        return truncate(name, Units.ofInterval(name, Units.TIMESTAMP), timestamp, Units.TIMESTAMP);
+        return truncate(
+                name,
+                TimeUnits.ofInterval(name, TimeUnits.TIMESTAMP),
+                timestamp,
+                TimeUnits.TIMESTAMP);
     }
 
     private static long truncate(String name, long timestamp, Zone zone) {
-        if (!Moments.isFinite(timestamp)) {
+        if (!Timestamps.isFinite(timestamp)) {
             return timestamp;
         }
-        var unit = Units.ofInterval(name, Units.TIMESTAMPTZ);
-        long offset = Moments.span(zone, timestamp).offset() * Moments.SECOND;
-        long local = truncate(name, unit, timestamp + offset, Units.TIMESTAMPTZ);
-        return Units.isOfTime(unit) ? local - offset : Moments.fromLocal(local, zone);
+        var unit = TimeUnits.ofInterval(name, TimeUnits.TIMESTAMPTZ);
+        long offset = Timestamps.span(zone, timestamp).offset() * Timestamps.SECOND;
+        long local = truncate(name, unit, timestamp + offset, TimeUnits.TIMESTAMPTZ);
+        return TimeUnits.isOfTime(unit) ? local - offset : Timestamps.fromLocal(local, zone);
     }
 
     private static long truncate(String name, Unit unit, long timestamp, String type) {
@@ -59,20 +63,20 @@ final class TimeTruncation {
                 switch (unit) {
                     case MICROSECOND -> 1;
                     case MILLISECOND -> 1000;
-                    case SECOND -> Moments.SECOND;
-                    case MINUTE -> Moments.MINUTE;
-                    case HOUR -> Moments.HOUR;
-                    case DAY -> Moments.DAY;
+                    case SECOND -> Timestamps.SECOND;
+                    case MINUTE -> Timestamps.MINUTE;
+                    case HOUR -> Timestamps.HOUR;
+                    case DAY -> Timestamps.DAY;
                     default -> 0;
                 };
         if (size > 0) {
             return Math.floorDiv(timestamp, size) * size;
         }
-        long days = Math.floorDiv(timestamp, Moments.DAY);
+        long days = Math.floorDiv(timestamp, Timestamps.DAY);
         if (unit == Unit.WEEK) {
-            return Moments.at(days - Math.floorMod(days + Julian.EPOCH, 7), 0);
+            return Timestamps.at(days - Math.floorMod(days + Julian.EPOCH, 7), 0);
         }
-        var parts = Parts.of(timestamp);
+        var parts = DateTimeParts.of(timestamp);
         parts.day = 1;
         switch (unit) {
             case MONTH -> {}
@@ -81,12 +85,12 @@ final class TimeTruncation {
                 parts.month = 1;
                 parts.year = firstYear(unit, parts.year);
             }
-            default -> throw Units.unsupported(name, type);
+            default -> throw TimeUnits.unsupported(name, type);
         }
         if (!Julian.isValid(parts.year, parts.month)) {
-            throw Moments.outOfRange();
+            throw Timestamps.outOfRange();
         }
-        return Moments.at((long) parts.julianDay() - Julian.EPOCH, 0);
+        return Timestamps.at((long) parts.julianDay() - Julian.EPOCH, 0);
     }
 
     /// The first century began in the year 1, the first decade of our era with 1 BC.
@@ -100,15 +104,15 @@ final class TimeTruncation {
     }
 
     private static Interval truncate(String name, Interval value) {
-        var unit = Units.ofInterval(name, Units.INTERVAL);
+        var unit = TimeUnits.ofInterval(name, TimeUnits.INTERVAL);
         int months = value.months();
         long micros = value.micros();
         return switch (unit) {
             case MICROSECOND -> value;
             case MILLISECOND -> cut(value, micros - micros % 1000);
-            case SECOND -> cut(value, micros - micros % Moments.SECOND);
-            case MINUTE -> cut(value, micros - micros % Moments.MINUTE);
-            case HOUR -> cut(value, micros - micros % Moments.HOUR);
+            case SECOND -> cut(value, micros - micros % Timestamps.SECOND);
+            case MINUTE -> cut(value, micros - micros % Timestamps.MINUTE);
+            case HOUR -> cut(value, micros - micros % Timestamps.HOUR);
             case DAY -> cut(value, 0);
             case MONTH -> new Interval(months, 0, 0);
             case QUARTER -> new Interval(months - months % 3, 0, 0);
@@ -117,9 +121,9 @@ final class TimeTruncation {
             case CENTURY -> new Interval(months - months % 1200, 0, 0);
             case MILLENNIUM -> new Interval(months - months % 12_000, 0, 0);
             case WEEK ->
-                    throw Units.unsupported(name, Units.INTERVAL)
+                    throw TimeUnits.unsupported(name, TimeUnits.INTERVAL)
                             .withDetail("Months usually have fractional weeks.");
-            default -> throw Units.unsupported(name, Units.INTERVAL);
+            default -> throw TimeUnits.unsupported(name, TimeUnits.INTERVAL);
         };
     }
 
@@ -128,10 +132,10 @@ final class TimeTruncation {
     }
 
     private static long bin(Interval stride, long timestamp, long origin) {
-        if (!Moments.isFinite(timestamp)) {
+        if (!Timestamps.isFinite(timestamp)) {
             return timestamp;
         }
-        if (!Moments.isFinite(origin)) {
+        if (!Timestamps.isFinite(origin)) {
             throw overflow("origin out of range");
         }
         if (stride.months() != 0) {
@@ -139,21 +143,21 @@ final class TimeTruncation {
                     SqlState.FEATURE_NOT_SUPPORTED,
                     "timestamps cannot be binned into intervals containing months or years");
         }
-        long size = stride.days() * Moments.DAY + stride.micros();
-        if (Math.abs((long) stride.days()) > Long.MAX_VALUE / Moments.DAY
-                || ((stride.micros() ^ size) & (stride.days() * Moments.DAY ^ size)) < 0) {
-            throw Intervals.outOfRange();
+        long size = stride.days() * Timestamps.DAY + stride.micros();
+        if (Math.abs((long) stride.days()) > Long.MAX_VALUE / Timestamps.DAY
+                || ((stride.micros() ^ size) & (stride.days() * Timestamps.DAY ^ size)) < 0) {
+            throw IntervalArithmetic.outOfRange();
         }
         if (size <= 0) {
             throw overflow("stride must be greater than zero");
         }
         long distance = timestamp - origin;
         if (((timestamp ^ origin) & (timestamp ^ distance)) < 0) {
-            throw Intervals.outOfRange();
+            throw IntervalArithmetic.outOfRange();
         }
         long result = timestamp - Math.floorMod(distance, size);
-        if (result > timestamp || !Moments.isValid(result)) {
-            throw Moments.outOfRange();
+        if (result > timestamp || !Timestamps.isValid(result)) {
+            throw Timestamps.outOfRange();
         }
         return result;
     }

@@ -1,10 +1,10 @@
 package dev.mainstay.sql.function.time;
 
-import static dev.mainstay.sql.function.Arguments.text;
-import static dev.mainstay.sql.function.time.Values.interval;
-import static dev.mainstay.sql.function.time.Values.micros;
-import static dev.mainstay.sql.function.time.Values.now;
-import static dev.mainstay.sql.function.time.Values.timeTz;
+import static dev.mainstay.sql.function.StrictArguments.text;
+import static dev.mainstay.sql.function.time.TimeArguments.interval;
+import static dev.mainstay.sql.function.time.TimeArguments.micros;
+import static dev.mainstay.sql.function.time.TimeArguments.now;
+import static dev.mainstay.sql.function.time.TimeArguments.timeTz;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
@@ -19,7 +19,7 @@ import dev.mainstay.sql.type.Types;
 import dev.mainstay.sql.type.Zone;
 import dev.mainstay.sql.type.calendar.Abbreviations;
 import dev.mainstay.sql.type.calendar.Zones;
-import dev.mainstay.sql.type.time.Moments;
+import dev.mainstay.sql.type.time.Timestamps;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +50,7 @@ final class TimeZoneFunctions {
                         "timetz_zone",
                         (call, a, b) -> {
                             var zone = named(text(a));
-                            int offset = zone.at(Moments.unixSeconds(now(call))).offset();
+                            int offset = zone.at(Timestamps.unixSeconds(now(call))).offset();
                             return move(timeTz(b), -offset);
                         })
                 .two(
@@ -97,34 +97,36 @@ final class TimeZoneFunctions {
                     SqlState.INVALID_PARAMETER_VALUE,
                     "interval time zone \"" + text + "\" must not include months or days");
         }
-        return Zone.fixed("", (int) (offset.micros() / Moments.SECOND), "");
+        return Zone.fixed("", (int) (offset.micros() / Timestamps.SECOND), "");
     }
 
     /// An infinite timestamp needs no zone, so that a wrong one does no harm.
     private static long toLocal(long timestamp, Supplier<Zone> zone) {
-        return Moments.isFinite(timestamp)
-                ? checked(Moments.toLocal(timestamp, zone.get()))
+        return Timestamps.isFinite(timestamp)
+                ? checked(Timestamps.toLocal(timestamp, zone.get()))
                 : timestamp;
     }
 
     private static long toUtc(long timestamp, Supplier<Zone> zone) {
-        return Moments.isFinite(timestamp) ? Moments.fromLocal(timestamp, zone.get()) : timestamp;
+        return Timestamps.isFinite(timestamp)
+                ? Timestamps.fromLocal(timestamp, zone.get())
+                : timestamp;
     }
 
     private static long checked(long timestamp) {
-        if (!Moments.isValid(timestamp)) {
-            throw Moments.outOfRange();
+        if (!Timestamps.isValid(timestamp)) {
+            throw Timestamps.outOfRange();
         }
         return timestamp;
     }
 
     private static TimeTz move(TimeTz time, int secondsWest) {
-        long moved = time.micros() + (time.secondsWest() - secondsWest) * Moments.SECOND;
+        long moved = time.micros() + (time.secondsWest() - secondsWest) * Timestamps.SECOND;
         return new TimeTz(DateArithmetic.ofDay(moved), secondsWest);
     }
 
     private static Iterator<@Nullable Object> names(long now) {
-        long seconds = Moments.unixSeconds(now);
+        long seconds = Timestamps.unixSeconds(now);
         return Zones.names().stream()
                 .<@Nullable Object>map(name -> {
                     var span = named(name, seconds);
@@ -144,7 +146,7 @@ final class TimeZoneFunctions {
     }
 
     private static Iterator<@Nullable Object> abbreviations(long now) {
-        long seconds = Moments.unixSeconds(now);
+        long seconds = Timestamps.unixSeconds(now);
         return Abbreviations.all().stream()
                 .<@Nullable Object>map(known -> {
                     var span = known.at(seconds);
@@ -158,7 +160,7 @@ final class TimeZoneFunctions {
     }
 
     private static Interval seconds(int seconds) {
-        return new Interval(0, 0, seconds * Moments.SECOND);
+        return new Interval(0, 0, seconds * Timestamps.SECOND);
     }
 
     private static PgRecord row(List<PgType> types, Object... fields) {

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.plan.explain;
 
 import dev.mainstay.sql.catalog.CatalogView;
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +23,9 @@ public final class Explain {
             Plan.Statement statement,
             CatalogView catalog,
             ExplainOptions options,
-            Measured.@Nullable Source measured,
+            ActualFigures.@Nullable Source measured,
             Times times) {
-        var root = new NodeBuilder(statement, catalog, options.isVerbose()).build();
+        var root = new ExplainNodeBuilder(statement, catalog, options.isVerbose()).build();
         var summary = options.hasSummary() == null ? options.isAnalyze() : options.hasSummary();
         var shown = summary ? times : Times.NONE;
         return options.isJson()

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan.explain;
 
-import dev.mainstay.sql.plan.Plan;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 final class IndexConditions {
 
     private final Plan.IndexScan plan;
-    private final ExpressionText values;
+    private final ExplainExpressions values;
     private final List<String> parts = new ArrayList<>();
 
-    IndexConditions(Plan.IndexScan plan, ColumnNames names) {
+    IndexConditions(Plan.IndexScan plan, ExplainColumns names) {
         this.plan = plan;
         this.values = names.over();
     }
@@ -53,7 +53,7 @@ final class IndexConditions {
     private String key(int place) {
         var part = plan.index().parts().get(place);
         return part.column() > 0
-                ? ColumnNames.quoted(plan.table().column(part.column()).name())
+                ? ExplainColumns.quoted(plan.table().column(part.column()).name())
                 : String.valueOf(part.expression());
     }
 

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class JsonLayout {
 
     private final ExplainOptions options;
-    private final Measured.@Nullable Source measured;
+    private final ActualFigures.@Nullable Source measured;
 
-    JsonLayout(ExplainOptions options, Measured.@Nullable Source measured) {
+    JsonLayout(ExplainOptions options, ActualFigures.@Nullable Source measured) {
         this.options = options;
         this.measured = measured;
     }
@@ -22,7 +22,7 @@ final class JsonLayout {
     /// A number as it shall stand there.
     private record Raw(String text) {}
 
-    String write(Node root, Explain.Times times) {
+    String write(ExplainNode root, Explain.Times times) {
         var top = new LinkedHashMap<String, Object>();
         top.put("Plan", fields(root, false));
         if (times.planning() >= 0) {
@@ -39,7 +39,7 @@ final class JsonLayout {
         return new Raw(String.format(Locale.ROOT, "%." + digits + "f", value));
     }
 
-    private Map<String, Object> fields(Node node, boolean isChild) {
+    private Map<String, Object> fields(ExplainNode node, boolean isChild) {
         var fields = new LinkedHashMap<String, Object>();
         fields.put("Node Type", node.kind.getOrDefault("Node Type", node.title));
         if (isChild) {
@@ -71,8 +71,8 @@ final class JsonLayout {
         return fields;
     }
 
-    private void run(Map<String, Object> fields, @Nullable Measured run) {
-        var seen = run == null ? new Measured(0, 0, 0, 0, Map.of()) : run;
+    private void run(Map<String, Object> fields, @Nullable ActualFigures run) {
+        var seen = run == null ? new ActualFigures(0, 0, 0, 0, Map.of()) : run;
         if (options.hasTiming()) {
             fields.put("Actual Startup Time", number(seen.startup(), 3));
             fields.put("Actual Total Time", number(seen.total(), 3));

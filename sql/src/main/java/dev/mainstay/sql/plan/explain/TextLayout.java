@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 final class TextLayout {
 
     private final ExplainOptions options;
-    private final Measured.@Nullable Source measured;
+    private final ActualFigures.@Nullable Source measured;
     private final List<String> lines = new ArrayList<>();
 
-    TextLayout(ExplainOptions options, Measured.@Nullable Source measured) {
+    TextLayout(ExplainOptions options, ActualFigures.@Nullable Source measured) {
         this.options = options;
         this.measured = measured;
     }
 
-    List<String> write(Node root, Explain.Times times) {
+    List<String> write(ExplainNode root, Explain.Times times) {
         write(root, 0);
         if (times.planning() >= 0) {
             lines.add(String.format(Locale.ROOT, "Planning Time: %.3f ms", times.planning()));
@@ -28,7 +28,7 @@ final class TextLayout {
         return lines;
     }
 
-    private void write(Node node, int depth) {
+    private void write(ExplainNode node, int depth) {
         int indent = depth;
         if (node.label != null) {
             lines.add("  ".repeat(indent) + node.label);
@@ -72,7 +72,7 @@ final class TextLayout {
         }
     }
 
-    private String run(Measured run) {
+    private String run(ActualFigures run) {
         return options.hasTiming()
                 ? String.format(
                         Locale.ROOT,

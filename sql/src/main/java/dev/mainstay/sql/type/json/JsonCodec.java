@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.json;
 
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
@@ -22,7 +22,7 @@ final class JsonCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        var text = Binary.text(binary);
+        var text = BinaryInput.text(binary);
         JsonNode.check(text);
         return text;
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.error.CheckedList;
-import dev.mainstay.sql.type.Room;
+import dev.mainstay.sql.type.ValueLimit;
 import dev.mainstay.sql.type.json.JsonLexer.Token;
 import java.util.List;
 
@@ -57,7 +57,7 @@ public final class JsonParser<T> {
     }
 
     private T value() {
-        Room.check(VALUE_BYTES * ++values);
+        ValueLimit.check(VALUE_BYTES * ++values);
         int start = lexer.start();
         var token = lexer.token();
         return switch (token) {

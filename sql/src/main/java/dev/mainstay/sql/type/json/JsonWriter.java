@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.type.Json;
-import dev.mainstay.sql.type.Room;
+import dev.mainstay.sql.type.ValueLimit;
 
 /// Writes jsonb values as text.
 public final class JsonWriter {
@@ -23,7 +23,7 @@ public final class JsonWriter {
     }
 
     public static void write(StringBuilder out, Json value) {
-        Room.check(out.length());
+        ValueLimit.check(out.length());
         switch (value) {
             case Json.Null _ -> out.append("null");
             case Json.Bool b -> out.append(b.value());
@@ -90,7 +90,7 @@ public final class JsonWriter {
             char c = text.charAt(i);
             length += c < ' ' ? 5 : c == '"' || c == '\\' ? 1 : 0;
         }
-        Room.check(length);
+        ValueLimit.check(length);
         out.ensureCapacity((int) length);
     }
 

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.json;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
@@ -26,13 +26,13 @@ final class JsonbCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length == 0) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
         if (binary[0] != VERSION) {
             throw new SqlException(
                     SqlState.INTERNAL_ERROR, "unsupported jsonb version number " + binary[0]);
         }
-        return JsonReader.read(Binary.text(binary, 1, binary.length - 1));
+        return JsonReader.read(BinaryInput.text(binary, 1, binary.length - 1));
     }
 
     @Override

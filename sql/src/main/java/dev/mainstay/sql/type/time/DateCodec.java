@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.calendar.Julian;
@@ -15,21 +15,21 @@ final class DateCodec implements Codec {
         DateTimeReader reader;
         try {
             reader = DateTimeReader.dateTime(text, formats);
-        } catch (BadInput e) {
+        } catch (BadDateTime e) {
             throw e.about(text, "date");
         }
         return switch (reader.special()) {
-            case INFINITY -> Moments.DATE_INFINITY;
-            case MINUS_INFINITY -> Moments.DATE_MINUS_INFINITY;
+            case INFINITY -> Timestamps.DATE_INFINITY;
+            case MINUS_INFINITY -> Timestamps.DATE_MINUS_INFINITY;
             case EPOCH -> Julian.UNIX_EPOCH - Julian.EPOCH;
             default -> date(reader.parts(), text);
         };
     }
 
-    private static int date(Parts parts, String text) {
+    private static int date(DateTimeParts parts, String text) {
         if (Julian.isValid(parts.year, parts.month)) {
             int date = parts.julianDay() - Julian.EPOCH;
-            if (Moments.isValidDate(date)) {
+            if (Timestamps.isValidDate(date)) {
                 return date;
             }
         }
@@ -40,10 +40,10 @@ final class DateCodec implements Codec {
     @Override
     public String format(Object value, Formats formats) {
         int date = (Integer) value;
-        if (!Moments.isFiniteDate(date)) {
-            return date == Moments.DATE_INFINITY ? "infinity" : "-infinity";
+        if (!Timestamps.isFiniteDate(date)) {
+            return date == Timestamps.DATE_INFINITY ? "infinity" : "-infinity";
         }
-        var parts = new Parts();
+        var parts = new DateTimeParts();
         parts.date(date + Julian.EPOCH);
         var out = new StringBuilder(12);
         DateTimeWriter.date(out, parts, formats.dateStyle(), formats.dateOrder());
@@ -52,9 +52,9 @@ final class DateCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        int date = Binary.fixed(binary, Integer.BYTES).getInt();
-        if (Moments.isFiniteDate(date) && !Moments.isValidDate(date)) {
-            throw Moments.dateOutOfRange();
+        int date = BinaryInput.fixed(binary, Integer.BYTES).getInt();
+        if (Timestamps.isFiniteDate(date) && !Timestamps.isValidDate(date)) {
+            throw Timestamps.dateOutOfRange();
         }
         return date;
     }

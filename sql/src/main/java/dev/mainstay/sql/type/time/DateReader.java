@@ -35,7 +35,7 @@ final class DateReader {
     /// No part: the day and the year were taken for each other.
     private static final int SWAPPED = -1;
 
-    final Parts parts = new Parts();
+    final DateTimeParts parts = new DateTimeParts();
     private final DateOrder order;
     private boolean hasShortYear;
 
@@ -50,13 +50,13 @@ final class DateReader {
         boolean hasMonthName = false;
         for (int i = 0; i < pieces.length; i++) {
             if (!pieces[i].isEmpty() && isLetter(pieces[i].charAt(0))) {
-                var word = Keywords.ofDate(pieces[i]);
+                var word = DateTimeKeywords.ofDate(pieces[i]);
                 pieces[i] = "";
-                if (word != null && word.role() == Keywords.Role.IGNORED) {
+                if (word != null && word.role() == DateTimeKeywords.Role.IGNORED) {
                     continue;
                 }
-                if (word == null || word.role() != Keywords.Role.MONTH) {
-                    throw BadInput.format();
+                if (word == null || word.role() != DateTimeKeywords.Role.MONTH) {
+                    throw BadDateTime.format();
                 }
                 parts.month = word.number();
                 hasMonthName = true;
@@ -70,14 +70,14 @@ final class DateReader {
             }
         }
         if (((known | found) & ~(DAY_OF_YEAR | ZONE)) != DATE) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         return found;
     }
 
     static int once(int known, int found) {
         if ((known & found) != 0) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         return found;
     }
@@ -91,7 +91,7 @@ final class DateReader {
                 at++;
             }
             if (at == text.length()) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             int from = at;
             boolean isNumber = isDigit(text.charAt(at));
@@ -110,11 +110,11 @@ final class DateReader {
         int digits = digits(text, 0);
         int value = integer(text, 0, digits);
         if (digits == 0) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         if (digits < text.length()) {
             if (text.charAt(digits) != '.') {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             if (digits > 2) {
                 return run(text, known | DATE);
@@ -155,7 +155,7 @@ final class DateReader {
             case DAY -> MONTH;
             case MONTH | DAY -> YEAR;
             case DATE -> DATE;
-            default -> throw BadInput.format();
+            default -> throw BadDateTime.format();
         };
     }
 
@@ -191,7 +191,7 @@ final class DateReader {
             parts.second = length == 6 ? integer(text, 4, 6) : 0;
             return TIME;
         }
-        throw BadInput.format();
+        throw BadDateTime.format();
     }
 
     /// Checks the date once all of it is known, and brings the year into its final form.
@@ -203,26 +203,26 @@ final class DateReader {
             parts.date(Julian.day(parts.year, 1, 1) + parts.dayOfYear - 1);
         }
         if ((known & MONTH) != 0 && (parts.month < 1 || parts.month > 12)) {
-            throw BadInput.monthDay();
+            throw BadDateTime.monthDay();
         }
         if ((known & DAY) != 0 && (parts.day < 1 || parts.day > 31)) {
-            throw BadInput.monthDay();
+            throw BadDateTime.monthDay();
         }
         if ((known & DATE) == DATE && parts.day > Julian.daysOfMonth(parts.year, parts.month)) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
     }
 
     private void validateYear(boolean isBc) {
         if (isBc) {
             if (parts.year <= 0) {
-                throw BadInput.overflow();
+                throw BadDateTime.overflow();
             }
             parts.year = 1 - parts.year;
         } else if (hasShortYear) {
             parts.year += parts.year < 70 ? 2000 : parts.year < 100 ? 1900 : 0;
         } else if (parts.year <= 0) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
     }
 
@@ -241,7 +241,7 @@ final class DateReader {
         for (int i = from; i < to; i++) {
             value = value * 10 + text.charAt(i) - '0';
             if (value > Integer.MAX_VALUE) {
-                throw BadInput.overflow();
+                throw BadDateTime.overflow();
             }
         }
         return (int) value;
@@ -259,6 +259,6 @@ final class DateReader {
 
     /// The microseconds of the fraction that begins with the point at `at` and ends the text.
     static int fraction(String text, int at) {
-        return (int) Math.rint(Numbers.fraction(text, at) * 1_000_000);
+        return (int) Math.rint(NumberPrefixes.fraction(text, at) * 1_000_000);
     }
 }

@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.calendar.Abbreviations;
 import dev.mainstay.sql.type.calendar.Abbreviations.Abbreviation;
 import dev.mainstay.sql.type.calendar.Julian;
 import dev.mainstay.sql.type.calendar.Zones;
-import dev.mainstay.sql.type.time.Keywords.Unit;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 import dev.mainstay.sql.type.time.TextFields.Kind;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class DateTimeReader {
     private final Formats formats;
     private final boolean isTimeOnly;
     private final DateReader reader;
-    private final Parts parts;
+    private final DateTimeParts parts;
     private final TextFields fields;
 
     private int known;
@@ -56,7 +56,7 @@ final class DateTimeReader {
         reader.read();
         if (reader.special == Unit.NONE) {
             if ((reader.known & DATE) != DATE) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             reader.resolveZone();
         }
@@ -67,16 +67,16 @@ final class DateTimeReader {
         var reader = new DateTimeReader(text, formats, true);
         reader.read();
         if (reader.parts.isTimeTooLate()) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         if ((reader.known & TIME) != TIME) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         reader.resolveZoneOfTime();
         return reader;
     }
 
-    Parts parts() {
+    DateTimeParts parts() {
         return parts;
     }
 
@@ -104,7 +104,7 @@ final class DateTimeReader {
         reader.validate(known, isJulian, isBc);
         if (amPm >= 0) {
             if (parts.hour > NOON) {
-                throw BadInput.overflow();
+                throw BadDateTime.overflow();
             }
             parts.hour = parts.hour % NOON + amPm * NOON;
         }
@@ -145,12 +145,12 @@ final class DateTimeReader {
             return ZONE;
         }
         if (prefix != Unit.NONE && prefix != Unit.TIME) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         prefix = Unit.NONE;
         int minus = text.indexOf('-');
         if ((known & TIME) == TIME || minus < 0) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         secondsWest = offset(text.substring(minus));
         return reader.run(text.substring(0, minus), isTimeOnly ? known | DATE : known) | ZONE;
@@ -159,17 +159,17 @@ final class DateTimeReader {
     private int time(String text) {
         if (prefix != Unit.NONE && !isTimeOnly) {
             if (prefix != Unit.TIME) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             prefix = Unit.NONE;
         }
         var time = ClockTime.parse(text, false);
         if (time.hour() > Integer.MAX_VALUE) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         parts.time((int) time.hour(), time.minute(), time.second(), time.micros());
         if (!isTimeOnly && parts.isTimeTooLate()) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         return TIME;
     }
@@ -190,7 +190,7 @@ final class DateTimeReader {
                 return reader.date(text, known);
             }
             if (point >= 0 && point <= 2) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             return point >= 0 || length > 4
                     ? reader.run(text, known | DATE)
@@ -217,7 +217,7 @@ final class DateTimeReader {
         int value = integer(text, 0, digits);
         boolean hasFraction = digits < text.length();
         if (hasFraction && label != Unit.JULIAN && label != Unit.TIME && label != Unit.SECOND) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         return switch (label) {
             case YEAR -> set(YEAR, value);
@@ -239,18 +239,18 @@ final class DateTimeReader {
                 parts.date(value);
                 isJulian = true;
                 if (hasFraction) {
-                    parts.time((long) (Numbers.fraction(text, digits) * Moments.DAY));
+                    parts.time((long) (NumberPrefixes.fraction(text, digits) * Timestamps.DAY));
                 }
                 yield hasFraction ? DATE | TIME : DATE;
             }
             case TIME -> {
                 int found = reader.run(text, known | DATE);
                 if (found != TIME) {
-                    throw BadInput.format();
+                    throw BadDateTime.format();
                 }
                 yield found;
             }
-            default -> throw BadInput.format();
+            default -> throw BadDateTime.format();
         };
     }
 
@@ -269,11 +269,11 @@ final class DateTimeReader {
             }
             return zone.isDst() ? ZONE | SUMMER_ZONE : ZONE;
         }
-        var word = Keywords.ofDate(text);
+        var word = DateTimeKeywords.ofDate(text);
         if (word == null) {
             namedZone = Zones.find(text);
             if (namedZone == null) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             return ZONE;
         }
@@ -295,7 +295,7 @@ final class DateTimeReader {
             }
             case DAY_OF_WEEK -> {
                 if (isTimeOnly) {
-                    throw BadInput.format();
+                    throw BadDateTime.format();
                 }
                 yield DAY_OF_WEEK;
             }
@@ -308,7 +308,7 @@ final class DateTimeReader {
                 prefix = Unit.TIME;
                 yield 0;
             }
-            case AGO -> throw BadInput.format();
+            case AGO -> throw BadDateTime.format();
         };
     }
 
@@ -317,13 +317,13 @@ final class DateTimeReader {
         var next = isLast ? Kind.STRING : fields.kind(index + 1);
         boolean isTime = next == Kind.NUMBER || next == Kind.TIME || next == Kind.DATE;
         if (!isTime || (!isTimeOnly && (known & DATE) != DATE)) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
     }
 
     private int month(int month) {
         if (isTimeOnly) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         int found = MONTH;
         boolean hasNumber = (known & MONTH) != 0 && !hasMonthName && (known & DAY) == 0;
@@ -339,13 +339,13 @@ final class DateTimeReader {
 
     private int moment(Unit moment) {
         var zone = formats.timeZone();
-        long now = Moments.toLocal(formats.nowMicros(), zone);
-        int today = Moments.toDate(now) + Julian.EPOCH;
+        long now = Timestamps.toLocal(formats.nowMicros(), zone);
+        int today = Timestamps.toDate(now) + Julian.EPOCH;
         switch (moment) {
             case NOW -> {
                 parts.date(today);
-                parts.time(Math.floorMod(now, Moments.DAY));
-                secondsWest = -Moments.span(zone, formats.nowMicros()).offset();
+                parts.time(Math.floorMod(now, Timestamps.DAY));
+                secondsWest = -Timestamps.span(zone, formats.nowMicros()).offset();
                 return DATE | TIME | ZONE;
             }
             case TODAY -> parts.date(today);
@@ -367,21 +367,21 @@ final class DateTimeReader {
 
     private int momentOfDay(Unit moment) {
         if (moment == Unit.NOW) {
-            var local = Moments.toLocal(formats.nowMicros(), formats.timeZone());
-            parts.time(Math.floorMod(local, Moments.DAY));
+            var local = Timestamps.toLocal(formats.nowMicros(), formats.timeZone());
+            parts.time(Math.floorMod(local, Timestamps.DAY));
             return TIME;
         }
         if (moment == Unit.ALL_BALLS) {
             parts.time(0);
             return TIME | ZONE;
         }
-        throw BadInput.format();
+        throw BadDateTime.format();
     }
 
     private void resolveZone() {
         if ((namedZone != null || abbreviation != null || (known & ZONE) == 0)
                 && (known & SUMMER) != 0) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         if (namedZone != null) {
             secondsWest = west(namedZone, parts);
@@ -400,29 +400,29 @@ final class DateTimeReader {
             var span = namedZone.at(0);
             boolean isFixed = span.to() == Long.MAX_VALUE && span.from() == Long.MIN_VALUE;
             if (!isFixed && (known & DATE) != DATE) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             if (isFixed) {
                 parts.date(Julian.EPOCH);
             }
         } else if (abbreviation != null || (known & ZONE) == 0) {
             if ((known & DATE) == 0) {
-                long now = Moments.toLocal(formats.nowMicros(), formats.timeZone());
-                parts.date(Moments.toDate(now) + Julian.EPOCH);
+                long now = Timestamps.toLocal(formats.nowMicros(), formats.timeZone());
+                parts.date(Timestamps.toDate(now) + Julian.EPOCH);
             } else if ((known & DATE) != DATE) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
         }
         resolveZone();
     }
 
-    static int west(Zone zone, Parts parts) {
+    static int west(Zone zone, DateTimeParts parts) {
         return Julian.isValid(parts.year, parts.month)
                 ? -zone.atLocal(parts.localSeconds()).offset()
                 : 0;
     }
 
-    private static int west(Abbreviation abbreviation, Parts parts) {
+    private static int west(Abbreviation abbreviation, DateTimeParts parts) {
         var zone = abbreviation.zone();
         if (zone == null) {
             return 0;
@@ -434,7 +434,7 @@ final class DateTimeReader {
     /// `+hh`, `+hhmm`, `+hh:mm` or `+hh:mm:ss`, as seconds west of UTC.
     static int offset(String text) {
         if (text.isEmpty() || (text.charAt(0) != '+' && text.charAt(0) != '-')) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         int end = digits(text, 1);
         int hours = displacement(text, 1, end);
@@ -454,10 +454,10 @@ final class DateTimeReader {
             hours /= 100;
         }
         if (hours > 15 || minutes > 59 || seconds > 59) {
-            throw BadInput.zone();
+            throw BadDateTime.zone();
         }
         if (end < text.length()) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         int offset = (hours * 60 + minutes) * 60 + seconds;
         return text.charAt(0) == '-' ? offset : -offset;
@@ -466,8 +466,8 @@ final class DateTimeReader {
     private static int displacement(String text, int from, int to) {
         try {
             return integer(text, from, to);
-        } catch (BadInput _) {
-            throw BadInput.zone();
+        } catch (BadDateTime _) {
+            throw BadDateTime.zone();
         }
     }
 }

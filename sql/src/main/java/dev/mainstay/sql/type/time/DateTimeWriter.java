@@ -17,7 +17,7 @@ final class DateTimeWriter {
 
     private DateTimeWriter() {}
 
-    static void date(StringBuilder out, Parts parts, DateStyle style, DateOrder order) {
+    static void date(StringBuilder out, DateTimeParts parts, DateStyle style, DateOrder order) {
         switch (style) {
             case ISO -> {
                 year(out, parts);
@@ -32,13 +32,13 @@ final class DateTimeWriter {
     }
 
     private static void dayAndMonth(
-            StringBuilder out, Parts parts, char separator, boolean isDayFirst) {
+            StringBuilder out, DateTimeParts parts, char separator, boolean isDayFirst) {
         two(out, isDayFirst ? parts.day : parts.month).append(separator);
         two(out, isDayFirst ? parts.month : parts.day).append(separator);
         year(out, parts);
     }
 
-    static void time(StringBuilder out, Parts parts) {
+    static void time(StringBuilder out, DateTimeParts parts) {
         two(out, parts.hour);
         two(out.append(':'), parts.minute);
         seconds(out.append(':'), parts.second, parts.micros, true);
@@ -47,7 +47,7 @@ final class DateTimeWriter {
     /// A timestamp; with an offset where `zone` is there.
     static void dateTime(
             StringBuilder out,
-            Parts parts,
+            DateTimeParts parts,
             @Nullable ZoneText zone,
             DateStyle style,
             DateOrder order) {
@@ -103,13 +103,13 @@ final class DateTimeWriter {
         }
     }
 
-    private static void era(StringBuilder out, Parts parts) {
+    private static void era(StringBuilder out, DateTimeParts parts) {
         if (parts.year <= 0) {
             out.append(" BC");
         }
     }
 
-    private static void year(StringBuilder out, Parts parts) {
+    private static void year(StringBuilder out, DateTimeParts parts) {
         int year = parts.year > 0 ? parts.year : 1 - parts.year;
         if (year < 1000) {
             out.append(year < 10 ? "000" : year < 100 ? "00" : "0");

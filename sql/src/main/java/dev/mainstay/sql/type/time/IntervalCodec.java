@@ -1,6 +1,6 @@
 package dev.mainstay.sql.type.time;
 
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Interval;
@@ -18,7 +18,7 @@ final class IntervalCodec implements Codec {
             int range = IntervalFields.range(typmod);
             var value = IntervalReader.parse(text, range, formats.intervalStyle());
             return IntervalFields.fit(value, typmod);
-        } catch (BadInput e) {
+        } catch (BadDateTime e) {
             throw e.aboutInterval(text);
         }
     }
@@ -30,7 +30,7 @@ final class IntervalCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        var in = Binary.fixed(binary, SIZE);
+        var in = BinaryInput.fixed(binary, SIZE);
         long micros = in.getLong();
         int days = in.getInt();
         return IntervalFields.fit(new Interval(in.getInt(), days, micros), typmod);
@@ -49,11 +49,11 @@ final class IntervalCodec implements Codec {
     private static long days(Interval value) {
         return value.months() * DAYS_OF_MONTH
                 + value.days()
-                + Math.floorDiv(value.micros(), Moments.DAY);
+                + Math.floorDiv(value.micros(), Timestamps.DAY);
     }
 
     private static long rest(Interval value) {
-        return Math.floorMod(value.micros(), Moments.DAY);
+        return Math.floorMod(value.micros(), Timestamps.DAY);
     }
 
     @Override

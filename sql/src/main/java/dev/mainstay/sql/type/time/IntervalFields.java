@@ -1,7 +1,7 @@
 package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.type.Interval;
-import dev.mainstay.sql.type.time.Keywords.Unit;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
 /// The type modifier of an interval: which fields it has (`DAY TO HOUR`), a bit each, and how many
 /// digits its seconds have after the point.
@@ -56,14 +56,14 @@ public final class IntervalFields {
                 micros = 0;
             }
             case DAY -> micros = 0;
-            case HOUR, DAY | HOUR -> micros = micros / Moments.HOUR * Moments.HOUR;
+            case HOUR, DAY | HOUR -> micros = micros / Timestamps.HOUR * Timestamps.HOUR;
             case MINUTE, DAY | HOUR | MINUTE, HOUR | MINUTE ->
-                    micros = micros / Moments.MINUTE * Moments.MINUTE;
+                    micros = micros / Timestamps.MINUTE * Timestamps.MINUTE;
             default -> {}
         }
         int precision = typmod & 0xFFFF;
         if (precision != PRECISION_FULL) {
-            micros = Precision.round(micros, precision, "interval");
+            micros = SecondsPrecision.round(micros, precision, "interval");
         }
         return new Interval(months, days, micros);
     }

@@ -4,8 +4,8 @@ import static dev.mainstay.sql.type.time.DateReader.digits;
 
 import dev.mainstay.sql.type.Formats.IntervalStyle;
 import dev.mainstay.sql.type.Interval;
-import dev.mainstay.sql.type.time.Keywords.Role;
-import dev.mainstay.sql.type.time.Keywords.Unit;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Role;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -37,8 +37,8 @@ final class IntervalReader {
         IntervalSum sum;
         try {
             sum = new IntervalReader(text, range, style).read();
-        } catch (BadInput e) {
-            if (e.reason() != BadInput.Reason.FORMAT) {
+        } catch (BadDateTime e) {
+            if (e.reason() != BadDateTime.Reason.FORMAT) {
                 throw e;
             }
             sum = IsoIntervalReader.read(text);
@@ -74,7 +74,7 @@ final class IntervalReader {
             }
         }
         if (known.isEmpty()) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         if (isAgo) {
             sum.negate();
@@ -89,15 +89,15 @@ final class IntervalReader {
         try {
             time(text.substring(1), text.charAt(0) == '-' ? -1 : 1);
             return true;
-        } catch (BadInput _) {
+        } catch (BadDateTime _) {
             return false;
         }
     }
 
     private void time(String text, int sign) {
         var time = ClockTime.parse(text, range == IntervalFields.MINUTE_TO_SECOND);
-        long micros = (time.minute() * 60L + time.second()) * Moments.SECOND + time.micros();
-        micros = IntervalSum.add(micros, IntervalSum.multiply(time.hour(), Moments.HOUR)) * sign;
+        long micros = (time.minute() * 60L + time.second()) * Timestamps.SECOND + time.micros();
+        micros = IntervalSum.add(micros, IntervalSum.multiply(time.hour(), Timestamps.HOUR)) * sign;
         add(Unit.HOUR, Unit.MINUTE, Unit.SECOND, Unit.MILLISECOND, Unit.MICROSECOND);
         sum.micros = isNegative && micros > 0 ? -micros : micros;
         unit = Unit.DAY;
@@ -106,7 +106,7 @@ final class IntervalReader {
     private void add(Unit... found) {
         for (var one : found) {
             if (known.contains(one)) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
         }
         known.addAll(Set.of(found));
@@ -127,9 +127,9 @@ final class IntervalReader {
             unit = Unit.MONTH;
         } else if (end < text.length()) {
             if (text.charAt(end) != '.') {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
-            fraction = Numbers.fraction(text, end);
+            fraction = NumberPrefixes.fraction(text, end);
         }
         if (isMinus) {
             fraction = -fraction;
@@ -153,18 +153,18 @@ final class IntervalReader {
         int end = digits(text, from);
         int months = DateReader.integer(text, from, end);
         if (months >= 12) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         if (end < text.length()) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         return months;
     }
 
     private void word(String text) {
-        var word = Keywords.ofInterval(text);
+        var word = DateTimeKeywords.ofInterval(text);
         if (word == null) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         if (word.role() == Role.IGNORED) {
             unit = Unit.NONE;

@@ -3,7 +3,7 @@ package dev.mainstay.sql.type.time;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.type.Interval;
-import dev.mainstay.sql.type.time.Keywords.Unit;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
 /// An interval being added up. A fraction of a unit goes into the smaller ones; a month has 30 days
 /// then, a day 24 hours.
@@ -22,12 +22,12 @@ final class IntervalSum {
         switch (unit) {
             case MICROSECOND -> time(value, fraction, 1);
             case MILLISECOND -> time(value, fraction, 1000);
-            case SECOND -> time(value, fraction, Moments.SECOND);
-            case MINUTE -> time(value, fraction, Moments.MINUTE);
-            case HOUR -> time(value, fraction, Moments.HOUR);
+            case SECOND -> time(value, fraction, Timestamps.SECOND);
+            case MINUTE -> time(value, fraction, Timestamps.MINUTE);
+            case HOUR -> time(value, fraction, Timestamps.HOUR);
             case DAY -> {
                 days = add(days, value, 1);
-                time(0, fraction, Moments.DAY);
+                time(0, fraction, Timestamps.DAY);
             }
             case WEEK -> {
                 days = add(days, value, 7);
@@ -41,7 +41,7 @@ final class IntervalSum {
             case DECADE -> years(value, fraction, 10);
             case CENTURY -> years(value, fraction, 100);
             case MILLENNIUM -> years(value, fraction, 1000);
-            default -> throw BadInput.format();
+            default -> throw BadDateTime.format();
         }
     }
 
@@ -59,7 +59,7 @@ final class IntervalSum {
         if (part != 0) {
             int whole = (int) part;
             days = add(days, whole, 1);
-            time(0, part - whole, Moments.DAY);
+            time(0, part - whole, Timestamps.DAY);
         }
     }
 
@@ -73,7 +73,7 @@ final class IntervalSum {
                 || days == Integer.MIN_VALUE
                 || months == Integer.MIN_VALUE
                 || years == Integer.MIN_VALUE) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         micros = -micros;
         days = -days;
@@ -92,7 +92,7 @@ final class IntervalSum {
     private static int add(int sum, long value, int scale) {
         long result = sum + value * scale;
         if (value != (int) value || result != (int) result) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         return (int) result;
     }
@@ -100,7 +100,7 @@ final class IntervalSum {
     static long add(long a, long b) {
         long sum = a + b;
         if (((a ^ sum) & (b ^ sum)) < 0) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         return sum;
     }
@@ -109,7 +109,7 @@ final class IntervalSum {
         long high = Math.multiplyHigh(a, b);
         long low = a * b;
         if (high != low >> 63) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         return low;
     }

@@ -29,10 +29,10 @@ final class IntervalWriter {
         months = value.months() % 12;
         days = value.days();
         long time = value.micros();
-        hours = time / Moments.HOUR;
-        minutes = (int) (time / Moments.MINUTE % 60);
-        seconds = (int) (time / Moments.SECOND % 60);
-        micros = (int) (time % Moments.SECOND);
+        hours = time / Timestamps.HOUR;
+        minutes = (int) (time / Timestamps.MINUTE % 60);
+        seconds = (int) (time / Timestamps.SECOND % 60);
+        micros = (int) (time % Timestamps.SECOND);
     }
 
     static String format(Interval value, IntervalStyle style) {

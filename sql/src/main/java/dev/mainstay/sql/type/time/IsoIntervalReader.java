@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import static dev.mainstay.sql.type.time.DateReader.digits;
 
-import dev.mainstay.sql.type.time.Keywords.Unit;
+import dev.mainstay.sql.type.time.DateTimeKeywords.Unit;
 
 /// Reads ISO 8601's intervals: `P1Y2M3DT4H5M6S`, `P0001-02-03T04:05:06` and `P00010203T040506`.
 final class IsoIntervalReader {
@@ -25,7 +25,7 @@ final class IsoIntervalReader {
 
     static IntervalSum read(String text) {
         if (text.length() < 2 || text.charAt(0) != 'P') {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         var reader = new IsoIntervalReader(text);
         reader.read();
@@ -51,7 +51,7 @@ final class IsoIntervalReader {
                 continue;
             }
             if (isTime ? unit != '\0' && unit != ':' : unit != '\0' && unit != '-' && unit != 'T') {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             if (isTime) {
                 timeWithoutUnits(unit, isFirst);
@@ -95,7 +95,7 @@ final class IsoIntervalReader {
             return;
         }
         if (!isFirst) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         sum.add(Unit.YEAR, value, fraction);
         if (after != '-') {
@@ -110,7 +110,7 @@ final class IsoIntervalReader {
             next = next();
         }
         if (next != '\0' && next != 'T') {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
     }
 
@@ -123,7 +123,7 @@ final class IsoIntervalReader {
             return;
         }
         if (!isFirst) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         sum.add(Unit.HOUR, value, fraction);
         if (after == '\0') {
@@ -138,18 +138,18 @@ final class IsoIntervalReader {
             next = next();
         }
         if (next != '\0') {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
     }
 
     private void number() {
-        int end = Numbers.floatEnd(text, at);
+        int end = NumberPrefixes.floatEnd(text, at);
         if (end == at) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         double number = Double.parseDouble(text.substring(at, end));
         if (number < -MAX || number > MAX) {
-            throw BadInput.overflow();
+            throw BadDateTime.overflow();
         }
         value = (long) number;
         fraction = number - value;

@@ -12,10 +12,10 @@ public final class IsoText {
     private IsoText() {}
 
     public static String date(int date) {
-        if (!Moments.isFiniteDate(date)) {
-            return date == Moments.DATE_INFINITY ? "infinity" : "-infinity";
+        if (!Timestamps.isFiniteDate(date)) {
+            return date == Timestamps.DATE_INFINITY ? "infinity" : "-infinity";
         }
-        var parts = new Parts();
+        var parts = new DateTimeParts();
         parts.date(date + Julian.EPOCH);
         var out = new StringBuilder(12);
         DateTimeWriter.date(out, parts, DateStyle.ISO, DateOrder.YMD);
@@ -41,18 +41,18 @@ public final class IsoText {
 
     /// With the zone's offset, minutes included.
     public static String timestampTz(long timestamp, Zone zone) {
-        if (!Moments.isFinite(timestamp)) {
+        if (!Timestamps.isFinite(timestamp)) {
             return write(timestamp, 0);
         }
-        int offset = Moments.span(zone, timestamp).offset();
-        return write(timestamp + offset * Moments.SECOND, offset);
+        int offset = Timestamps.span(zone, timestamp).offset();
+        return write(timestamp + offset * Timestamps.SECOND, offset);
     }
 
     private static String write(long timestamp, int offset) {
-        if (!Moments.isFinite(timestamp)) {
-            return timestamp == Moments.INFINITY ? "infinity" : "-infinity";
+        if (!Timestamps.isFinite(timestamp)) {
+            return timestamp == Timestamps.INFINITY ? "infinity" : "-infinity";
         }
-        var parts = Parts.of(timestamp);
+        var parts = DateTimeParts.of(timestamp);
         boolean isBc = parts.year <= 0;
         parts.year = isBc ? 1 - parts.year : parts.year;
         var out = new StringBuilder(32);

@@ -60,7 +60,7 @@ final class TextFields {
                 continue;
             }
             if (count == COUNT_MAX) {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
             if (isDigit(c)) {
                 int from = at;
@@ -77,7 +77,7 @@ final class TextFields {
             } else if (c > ' ' && c < 127) {
                 at++;
             } else {
-                throw BadInput.format();
+                throw BadDateTime.format();
             }
         }
     }
@@ -89,7 +89,7 @@ final class TextFields {
     private void add(Kind kind, String field) {
         length += field.length() + 1;
         if (length > LENGTH_MAX) {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
         kinds[count] = kind;
         fields[count++] = kind == Kind.NUMBER || kind == Kind.TIME ? field : lower(field);
@@ -143,7 +143,7 @@ final class TextFields {
         char c = peek();
         boolean isDate = c == '-' || c == '/' || c == '.';
         if (c == '+' || isDigit(c)) {
-            isDate = Keywords.ofDate(lower(text.substring(from, at))) == null;
+            isDate = DateTimeKeywords.ofDate(lower(text.substring(from, at))) == null;
         }
         if (!isDate) {
             return Kind.STRING;
@@ -174,7 +174,7 @@ final class TextFields {
             }
             add(Kind.SIGNED, sign + text.substring(from, at));
         } else {
-            throw BadInput.format();
+            throw BadDateTime.format();
         }
     }
 

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import java.nio.ByteBuffer;
@@ -13,8 +13,9 @@ final class TimeCodec implements Codec {
     @Override
     public Object parse(String text, int typmod, Formats formats) {
         try {
-            return Precision.time(DateTimeReader.time(text, formats).parts().timeOfDay(), typmod);
-        } catch (BadInput e) {
+            return SecondsPrecision.time(
+                    DateTimeReader.time(text, formats).parts().timeOfDay(), typmod);
+        } catch (BadDateTime e) {
             throw e.about(text, "time");
         }
     }
@@ -27,18 +28,19 @@ final class TimeCodec implements Codec {
     }
 
     static void write(StringBuilder out, long time) {
-        var parts = new Parts();
+        var parts = new DateTimeParts();
         parts.time(time);
         DateTimeWriter.time(out, parts);
     }
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        return Precision.time(checked(Binary.fixed(binary, Long.BYTES).getLong()), typmod);
+        return SecondsPrecision.time(
+                checked(BinaryInput.fixed(binary, Long.BYTES).getLong()), typmod);
     }
 
     static long checked(long time) {
-        if (time < 0 || time > Moments.DAY) {
+        if (time < 0 || time > Timestamps.DAY) {
             throw new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "time out of range");
         }
         return time;

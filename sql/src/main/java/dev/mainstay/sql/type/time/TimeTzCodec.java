@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.TimeTz;
@@ -18,9 +18,9 @@ final class TimeTzCodec implements Codec {
     public Object parse(String text, int typmod, Formats formats) {
         try {
             var reader = DateTimeReader.time(text, formats);
-            long time = Precision.time(reader.parts().timeOfDay(), typmod);
+            long time = SecondsPrecision.time(reader.parts().timeOfDay(), typmod);
             return new TimeTz(time, reader.secondsWest());
-        } catch (BadInput e) {
+        } catch (BadDateTime e) {
             throw e.about(text, "time with time zone");
         }
     }
@@ -36,7 +36,7 @@ final class TimeTzCodec implements Codec {
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        var in = Binary.fixed(binary, SIZE);
+        var in = BinaryInput.fixed(binary, SIZE);
         long time = TimeCodec.checked(in.getLong());
         int west = in.getInt();
         if (west <= -OFFSET_END || west >= OFFSET_END) {
@@ -44,7 +44,7 @@ final class TimeTzCodec implements Codec {
                     SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
                     "time zone displacement out of range");
         }
-        return new TimeTz(Precision.time(time, typmod), west);
+        return new TimeTz(SecondsPrecision.time(time, typmod), west);
     }
 
     @Override
@@ -62,7 +62,7 @@ final class TimeTzCodec implements Codec {
     }
 
     private static long moment(TimeTz time) {
-        return time.micros() + time.secondsWest() * Moments.SECOND;
+        return time.micros() + time.secondsWest() * Timestamps.SECOND;
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.time;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.time.DateTimeWriter.ZoneText;
@@ -22,21 +22,22 @@ final class TimestampCodec implements Codec {
         DateTimeReader reader;
         try {
             reader = DateTimeReader.dateTime(text, formats);
-        } catch (BadInput e) {
+        } catch (BadDateTime e) {
             throw e.about(text, hasZone ? "timestamp with time zone" : "timestamp");
         }
         return switch (reader.special()) {
-            case INFINITY -> Moments.INFINITY;
-            case MINUS_INFINITY -> Moments.MINUS_INFINITY;
-            case EPOCH -> Moments.UNIX_EPOCH;
+            case INFINITY -> Timestamps.INFINITY;
+            case MINUS_INFINITY -> Timestamps.MINUS_INFINITY;
+            case EPOCH -> Timestamps.UNIX_EPOCH;
             default -> {
-                var found = Moments.timestamp(reader.parts(), hasZone ? reader.secondsWest() : 0);
+                var found =
+                        Timestamps.timestamp(reader.parts(), hasZone ? reader.secondsWest() : 0);
                 if (found == null) {
                     throw new SqlException(
                             SqlState.DATETIME_FIELD_OVERFLOW,
                             "timestamp out of range: \"" + text + "\"");
                 }
-                yield Precision.timestamp(found, typmod);
+                yield SecondsPrecision.timestamp(found, typmod);
             }
         };
     }
@@ -44,28 +45,28 @@ final class TimestampCodec implements Codec {
     @Override
     public String format(Object value, Formats formats) {
         long timestamp = (Long) value;
-        if (!Moments.isFinite(timestamp)) {
-            return timestamp == Moments.INFINITY ? "infinity" : "-infinity";
+        if (!Timestamps.isFinite(timestamp)) {
+            return timestamp == Timestamps.INFINITY ? "infinity" : "-infinity";
         }
         var out = new StringBuilder(32);
         ZoneText zone = null;
         if (hasZone) {
-            var span = Moments.span(formats.timeZone(), timestamp);
+            var span = Timestamps.span(formats.timeZone(), timestamp);
             zone = new ZoneText(span.offset(), span.abbreviation());
-            timestamp += span.offset() * Moments.SECOND;
+            timestamp += span.offset() * Timestamps.SECOND;
         }
         DateTimeWriter.dateTime(
-                out, Parts.of(timestamp), zone, formats.dateStyle(), formats.dateOrder());
+                out, DateTimeParts.of(timestamp), zone, formats.dateStyle(), formats.dateOrder());
         return out.toString();
     }
 
     @Override
     public Object decode(byte[] binary, int typmod) {
-        long timestamp = Binary.fixed(binary, Long.BYTES).getLong();
-        if (Moments.isFinite(timestamp) && !Moments.isValid(timestamp)) {
-            throw Moments.outOfRange();
+        long timestamp = BinaryInput.fixed(binary, Long.BYTES).getLong();
+        if (Timestamps.isFinite(timestamp) && !Timestamps.isValid(timestamp)) {
+            throw Timestamps.outOfRange();
         }
-        return Precision.timestamp(timestamp, typmod);
+        return SecondsPrecision.timestamp(timestamp, typmod);
     }
 
     @Override

@@ -14,8 +14,8 @@ public final class ZoneOffset {
     public static @Nullable Integer parse(String text) {
         try {
             return DateTimeReader.offset(text);
-        } catch (BadInput e) {
-            if (e.reason() == BadInput.Reason.FORMAT) {
+        } catch (BadDateTime e) {
+            if (e.reason() == BadDateTime.Reason.FORMAT) {
                 return null;
             }
             throw new SqlException(

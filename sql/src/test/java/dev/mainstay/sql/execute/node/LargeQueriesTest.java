@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.Memory;
+import dev.mainstay.sql.execute.StatementMemory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Queries whose rows do not fit into `work_mem`.
 class LargeQueriesTest {
 
-    private static final Memory ROOMY = new Memory(1 << 28, 1 << 29);
-    private static final Memory TIGHT = new Memory(1 << 16, 1 << 26);
+    private static final StatementMemory ROOMY = new StatementMemory(1 << 28, 1 << 29);
+    private static final StatementMemory TIGHT = new StatementMemory(1 << 16, 1 << 26);
 
     @ParameterizedTest
     @ValueSource(
@@ -51,7 +51,7 @@ class LargeQueriesTest {
                         "select array_agg(x) from generate_series(1, 100000) x group by x % 2",
                         new SampleEnv());
 
-        assertThatThrownBy(() -> statement.run(new Memory(1 << 16, 1 << 17)))
+        assertThatThrownBy(() -> statement.run(new StatementMemory(1 << 16, 1 << 17)))
                 .isInstanceOfSatisfying(
                         SqlException.class,
                         e -> assertThat(e.state()).isEqualTo(SqlState.OUT_OF_MEMORY));

@@ -3,7 +3,7 @@ package dev.mainstay.sql.execute.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.sql.error.SqlException;
-import dev.mainstay.sql.execute.Memory;
+import dev.mainstay.sql.execute.StatementMemory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ class QueriesTest {
 
     private static String run(String sql) {
         try {
-            return Statement.of(sql, new SampleEnv()).run(new Memory(4 << 20, 1 << 28));
+            return Statement.of(sql, new SampleEnv()).run(new StatementMemory(4 << 20, 1 << 28));
         } catch (SqlException e) {
             return "! " + e.state().code() + " " + e.getMessage();
         }

@@ -1,23 +1,19 @@
 package dev.mainstay.sql.execute.node;
 
-import dev.mainstay.sql.analyze.Analyzer;
-import dev.mainstay.sql.analyze.AnalyzerContext;
-import dev.mainstay.sql.analyze.CatalogNames;
+import dev.mainstay.sql.analyze.RegTypeNames;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.SampleCatalog;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.execute.Domains;
 import dev.mainstay.sql.execute.expression.DomainGuard;
-import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.SessionlessEnv;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.ObjectNames;
-import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// A session over the sample catalog, without tables' contents.
-final class SampleEnv implements Env {
+final class SampleEnv implements SessionlessEnv {
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Formats formats = Formats.DEFAULT.withNames(new Names());
@@ -32,7 +28,7 @@ final class SampleEnv implements Env {
     /// Checks domains, and knows the catalog's names.
     private final class Names implements ObjectNames {
 
-        private final ObjectNames names = new CatalogNames(SampleCatalog.VIEW);
+        private final ObjectNames names = new RegTypeNames(SampleCatalog.VIEW);
         private final DomainGuard domains = new DomainGuard(SampleEnv.this);
 
         @Override
@@ -82,30 +78,6 @@ final class SampleEnv implements Env {
     @Override
     public String set(String name, @Nullable String value, boolean isLocal) {
         return String.valueOf(value);
-    }
-
-    @Override
-    public <T> T service(Class<T> type) {
-        if (type == Domains.class) {
-            return type.cast((Domains) this::checks);
-        }
-        throw SqlException.unsupported(type.getSimpleName());
-    }
-
-    private List<Domains.Check> checks(int domain) {
-        var type = SampleCatalog.VIEW.userType(domain);
-        var analyzer = new Analyzer(new AnalyzerContext(SampleCatalog.VIEW, Formats.DEFAULT));
-        return type == null
-                ? List.of()
-                : type.checks().stream()
-                        .map(check ->
-                                new Domains.Check(
-                                        check.name(),
-                                        analyzer.readDomainCheck(
-                                                check.expression(),
-                                                type.base(),
-                                                type.baseTypmod())))
-                        .toList();
     }
 
     @Override

@@ -6,14 +6,14 @@ import dev.mainstay.sql.ast.PreparableStmt;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.execute.Memory;
+import dev.mainstay.sql.execute.StatementMemory;
 import dev.mainstay.sql.execute.TableAccess;
-import dev.mainstay.sql.execute.expression.Folding;
+import dev.mainstay.sql.execute.expression.ConstantFolding;
 import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.parse.Parser;
-import dev.mainstay.sql.plan.Plan;
 import dev.mainstay.sql.plan.PlanContext;
 import dev.mainstay.sql.plan.Planner;
+import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,8 @@ record Statement(Plan.Statement plan, Env env) {
 
         @Override
         public Expr.@Nullable Const fold(Expr expression) {
-            return Folding.fold(expression, execution(env, new Memory(1 << 20, 1 << 26)));
+            return ConstantFolding.fold(
+                    expression, execution(env, new StatementMemory(1 << 20, 1 << 26)));
         }
 
         @Override
@@ -46,7 +47,7 @@ record Statement(Plan.Statement plan, Env env) {
     }
 
     /// The rows as text, each on a line of its own, fields between bars.
-    String run(Memory memory) {
+    String run(StatementMemory memory) {
         var lines = new StringJoiner("\n");
         try (var execution =
                         new Execution(
@@ -59,7 +60,7 @@ record Statement(Plan.Statement plan, Env env) {
         return lines.toString();
     }
 
-    private static Execution execution(Env env, Memory memory) {
+    private static Execution execution(Env env, StatementMemory memory) {
         return new Execution(env, null, TableAccess.NONE, new @Nullable Object[0], memory);
     }
 

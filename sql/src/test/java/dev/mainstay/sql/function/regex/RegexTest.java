@@ -14,14 +14,14 @@ class RegexTest {
     @ParameterizedTest
     @ValueSource(strings = {"(a*)*b", "(a|aa)+$", "(a|a?)+b", "(.*)(.*)(.*)(.*)(.*)b", "(x+x+)+y"})
     void hostilePatterns_takeNoLongerThanOthers(String pattern) {
-        var regex = Regex.of(pattern, Options.DEFAULT);
+        var regex = Regex.of(pattern, RegexOptions.DEFAULT);
 
         assertThat(regex.matches("a".repeat(20_000) + "c")).isFalse();
     }
 
     @Test
     void nestedCounts_areRefusedInsteadOfFillingTheMemory() {
-        assertThatThrownBy(() -> Regex.of("((a{200}){200}){200}", Options.DEFAULT))
+        assertThatThrownBy(() -> Regex.of("((a{200}){200}){200}", RegexOptions.DEFAULT))
                 .isInstanceOf(SqlException.class)
                 .hasMessage("invalid regular expression: regular expression is too complex");
     }
@@ -30,14 +30,14 @@ class RegexTest {
     void deepNesting_isRefusedInsteadOfOverflowingTheStack() {
         var pattern = "(".repeat(100_000) + ")".repeat(100_000);
 
-        assertThatThrownBy(() -> Regex.of(pattern, Options.DEFAULT))
+        assertThatThrownBy(() -> Regex.of(pattern, RegexOptions.DEFAULT))
                 .isInstanceOf(SqlException.class);
     }
 
     @Test
     void aGroupThatRepeats_isTakenApartInALongText() {
-        var text = new Characters("ab".repeat(3_000));
-        var matches = Regex.of("(a|b|ab)*", Options.DEFAULT).in(text);
+        var text = new CodePoints("ab".repeat(3_000));
+        var matches = Regex.of("(a|b|ab)*", RegexOptions.DEFAULT).in(text);
 
         assertThat(matches.find(0)).isTrue();
         assertThat(matches.group(matches.places(), 1)).isEqualTo("ab");

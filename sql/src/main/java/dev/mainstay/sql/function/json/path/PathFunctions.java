@@ -1,12 +1,12 @@
 package dev.mainstay.sql.function.json.path;
 
-import static dev.mainstay.sql.function.Arguments.bool;
+import static dev.mainstay.sql.function.StrictArguments.bool;
 
 import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Builtins;
-import dev.mainstay.sql.function.Call;
+import dev.mainstay.sql.function.CallSite;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.TimeTz;
@@ -22,14 +22,14 @@ public final class PathFunctions {
 
     /// A question: its arguments are value, path, variables, and whether errors are silent.
     private record Question(
-            Call call,
+            CallSite call,
             Json value,
             JsonPath path,
             Json.@Nullable Members variables,
             boolean isSilent,
             boolean usesZone) {
 
-        static Question of(Call call, @Nullable Object[] a, boolean usesZone) {
+        static Question of(CallSite call, @Nullable Object[] a, boolean usesZone) {
             return new Question(
                     call,
                     (Json) Objects.requireNonNull(a[0]),
@@ -52,8 +52,8 @@ public final class PathFunctions {
             return (Json.Members) given;
         }
 
-        PathRun run() {
-            return new PathRun(path, value, variables, usesZone, call);
+        PathExecution run() {
+            return new PathExecution(path, value, variables, usesZone, call);
         }
     }
 
@@ -91,7 +91,7 @@ public final class PathFunctions {
                 .two("jsonb_path_match_opr", (call, a, b) -> match(silent(call, a, b)));
     }
 
-    private static Question silent(Call call, @Nullable Object value, @Nullable Object path) {
+    private static Question silent(CallSite call, @Nullable Object value, @Nullable Object path) {
         @Nullable Object[] arguments = {value, path, null, true};
         return Question.of(call, arguments, false);
     }
@@ -101,7 +101,7 @@ public final class PathFunctions {
         try {
             return run.exists(question.path.root());
         } catch (SqlException e) {
-            if (question.isSilent && Predicates.isSoft(e)) {
+            if (question.isSilent && PathPredicates.isSoft(e)) {
                 return null;
             }
             throw e;
@@ -113,14 +113,14 @@ public final class PathFunctions {
         try {
             collect(question, question.run(), found);
         } catch (SqlException e) {
-            if (!question.isSilent || !Predicates.isSoft(e)) {
+            if (!question.isSilent || !PathPredicates.isSoft(e)) {
                 throw e;
             }
         }
         return found;
     }
 
-    private static void collect(Question question, PathRun run, List<Json> found) {
+    private static void collect(Question question, PathExecution run, List<Json> found) {
         run.find(
                 question.path.root(),
                 item -> {
@@ -147,10 +147,10 @@ public final class PathFunctions {
     }
 
     /// Moments become texts, with the offset that they were written with.
-    private static Json json(Item item) {
+    private static Json json(PathItem item) {
         return switch (item) {
-            case Item.Value(var json) -> json;
-            case Item.Moment(var moment) -> {
+            case PathItem.Value(var json) -> json;
+            case PathItem.Moment(var moment) -> {
                 var value = moment.value();
                 yield new Json.Text(
                         switch (moment.type()) {

@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.CheckedList;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.format.StandardDateTime;
-import dev.mainstay.sql.function.json.path.PathRun.Sink;
+import dev.mainstay.sql.function.json.path.PathExecution.Sink;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Json;
 import dev.mainstay.sql.type.Numeric;
@@ -23,9 +23,9 @@ final class PathMethods {
     /// What `datetime()` tries.
     private static final List<String> TEMPLATES = templates();
 
-    private final PathRun run;
+    private final PathExecution run;
 
-    PathMethods(PathRun run) {
+    PathMethods(PathExecution run) {
         this.run = run;
     }
 
@@ -43,9 +43,9 @@ final class PathMethods {
         return List.copyOf(all);
     }
 
-    boolean apply(Method method, Item item, Sink next) {
+    boolean apply(Method method, PathItem item, Sink next) {
         return switch (method) {
-            case TYPE -> next.add(Item.of(new Json.Text(type(item))));
+            case TYPE -> next.add(PathItem.of(new Json.Text(type(item))));
             case SIZE -> size(item, next);
             case ABS -> next.add(number(number(item, method).abs()));
             case FLOOR -> next.add(number(number(item, method).toScale(0, RoundingMode.FLOOR)));
@@ -55,18 +55,18 @@ final class PathMethods {
         };
     }
 
-    private static Item number(Numeric value) {
-        return Item.of(new Json.Numeral(value));
+    private static PathItem number(Numeric value) {
+        return PathItem.of(new Json.Numeral(value));
     }
 
     private static String name(Method method) {
         return method.name().toLowerCase(Locale.ROOT);
     }
 
-    private static String type(Item item) {
+    private static String type(PathItem item) {
         return switch (item) {
-            case Item.Moment(var moment) -> TypeNames.format(Types.get(moment.type()));
-            case Item.Value(var json) ->
+            case PathItem.Moment(var moment) -> TypeNames.format(Types.get(moment.type()));
+            case PathItem.Value(var json) ->
                     switch (json) {
                         case Json.Null _ -> "null";
                         case Json.Bool _ -> "boolean";
@@ -78,29 +78,29 @@ final class PathMethods {
         };
     }
 
-    private boolean size(Item item, Sink next) {
-        if (item instanceof Item.Value(Json.Array array)) {
-            return next.add(Item.of(Json.of(array.size())));
+    private boolean size(PathItem item, Sink next) {
+        if (item instanceof PathItem.Value(Json.Array array)) {
+            return next.add(PathItem.of(Json.of(array.size())));
         }
         if (!run.isLax) {
             throw PathErrors.method(SqlState.SQL_JSON_ARRAY_NOT_FOUND, "size", "an array");
         }
-        return next.add(Item.of(Json.of(1)));
+        return next.add(PathItem.of(Json.of(1)));
     }
 
-    private static Numeric number(Item item, Method method) {
-        if (item instanceof Item.Value(Json.Numeral(var value))) {
+    private static Numeric number(PathItem item, Method method) {
+        if (item instanceof PathItem.Value(Json.Numeral(var value))) {
             return value;
         }
         throw PathErrors.method(
                 SqlState.NON_NUMERIC_SQL_JSON_ITEM, name(method), "a numeric value");
     }
 
-    private static Numeric real(Item item) {
+    private static Numeric real(PathItem item) {
         var text =
                 switch (item) {
-                    case Item.Value(Json.Numeral(var value)) -> value.toString();
-                    case Item.Value(Json.Text(var value)) -> value;
+                    case PathItem.Value(Json.Numeral(var value)) -> value.toString();
+                    case PathItem.Value(Json.Text(var value)) -> value;
                     default ->
                             throw PathErrors.method(
                                     SqlState.NON_NUMERIC_SQL_JSON_ITEM,
@@ -117,7 +117,7 @@ final class PathMethods {
         } catch (SqlException _) {
             // Answered below, with the words of the path.
         }
-        boolean isNumber = item instanceof Item.Value(Json.Numeral _);
+        boolean isNumber = item instanceof PathItem.Value(Json.Numeral _);
         throw new SqlException(
                 SqlState.NON_NUMERIC_SQL_JSON_ITEM,
                 isNumber
@@ -127,8 +127,8 @@ final class PathMethods {
                                 + " representation of a double precision number");
     }
 
-    private boolean keyValues(Item item, Sink next) {
-        if (!(item instanceof Item.Value(Json.Members members))) {
+    private boolean keyValues(PathItem item, Sink next) {
+        if (!(item instanceof PathItem.Value(Json.Members members))) {
             throw PathErrors.method(SqlState.SQL_JSON_OBJECT_NOT_FOUND, "keyvalue", "an object");
         }
         var keys = new String[] {"id", "key", "value"};
@@ -142,8 +142,8 @@ final class PathMethods {
         return true;
     }
 
-    Item dateTime(DateTime dateTime, Item item) {
-        if (!(item instanceof Item.Value(Json.Text(var text)))) {
+    PathItem dateTime(DateTime dateTime, PathItem item) {
+        if (!(item instanceof PathItem.Value(Json.Text(var text)))) {
             throw PathErrors.method(
                     SqlState.INVALID_ARGUMENT_FOR_SQL_JSON_DATETIME_FUNCTION,
                     "datetime",
@@ -151,11 +151,11 @@ final class PathMethods {
         }
         var template = dateTime.template();
         if (template != null) {
-            return new Item.Moment(StandardDateTime.parse(text, template));
+            return new PathItem.Moment(StandardDateTime.parse(text, template));
         }
         for (var known : TEMPLATES) {
             try {
-                return new Item.Moment(StandardDateTime.parse(text, known));
+                return new PathItem.Moment(StandardDateTime.parse(text, known));
             } catch (SqlException _) {
                 // The next template may fit.
             }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.type.json.path;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.type.Binary;
+import dev.mainstay.sql.type.BinaryInput;
 import dev.mainstay.sql.type.Codec;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Texts;
@@ -26,13 +26,13 @@ public final class JsonPathCodec implements Codec {
     @Override
     public Object decode(byte[] binary, int typmod) {
         if (binary.length == 0) {
-            throw Binary.tooShort();
+            throw BinaryInput.tooShort();
         }
         if (binary[0] != VERSION) {
             throw new SqlException(
                     SqlState.INTERNAL_ERROR, "unsupported jsonpath version number: " + binary[0]);
         }
-        return PathParser.parse(Binary.text(binary, 1, binary.length - 1));
+        return PathParser.parse(BinaryInput.text(binary, 1, binary.length - 1));
     }
 
     @Override

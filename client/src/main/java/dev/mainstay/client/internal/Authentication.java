@@ -1,0 +1,178 @@
+package dev.mainstay.client.internal;
+
+import dev.mainstay.client.proto.AuthGrpc;
+import dev.mainstay.client.proto.AuthenticateRequest;
+import dev.mainstay.client.proto.AuthenticateResponse;
+import io.grpc.CallCredentials;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Signs a user on, and says with each call who asks. All nodes take the same token. Any thread.
+public final class Authentication implements ClientInterceptor {
+
+    /// Of a call that shall be made again, with a new token: nothing was done.
+    static final Status AGAIN = Status.UNAUTHENTICATED.withDescription("signs on anew");
+
+    private static final Metadata.Key<String> TOKEN =
+            Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    /// Nodes take it for a day.
+    private static final long TOKEN_NANOS = TimeUnit.HOURS.toNanos(6);
+
+    private static final long ANSWER_SECONDS_MAX = 5;
+
+    private final AuthenticateRequest request;
+
+    // Guarded by this.
+    private boolean isKnown;
+    private String token = "";
+    private long since;
+    private List<CallCredentials.MetadataApplier> waiting = new ArrayList<>();
+
+    public Authentication(String user, String password) {
+        request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    }
+
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(
+            MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        var signed = options.withCallCredentials(new Ticket(next));
+        return new SimpleForwardingClientCall<>(next.newCall(method, signed)) {
+
+            @Override
+            public void start(Listener<A> listener, Metadata headers) {
+                super.start(new Refusals<>(listener), headers);
+            }
+        };
+    }
+
+    /// Sees when the token is taken no more.
+    private final class Refusals<A> extends SimpleForwardingClientCallListener<A> {
+
+        Refusals(ClientCall.Listener<A> listener) {
+            super(listener);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            var text = String.valueOf(status.getDescription());
+            if (text.endsWith("invalid auth token") || text.endsWith("user name is empty")) {
+                forget();
+                super.onClose(AGAIN, trailers);
+            } else {
+                super.onClose(status, trailers);
+            }
+        }
+    }
+
+    private synchronized void forget() {
+        isKnown = false;
+    }
+
+    /// For the calls over one channel.
+    private final class Ticket extends CallCredentials {
+
+        private final Channel channel;
+
+        Ticket(Channel channel) {
+            this.channel = channel;
+        }
+
+        @Override
+        public void applyRequestMetadata(
+                RequestInfo call, Executor executor, MetadataApplier applier) {
+            String known = null;
+            boolean isFirst = false;
+            synchronized (Authentication.this) {
+                if (isKnown && System.nanoTime() - since < TOKEN_NANOS) {
+                    known = token;
+                } else {
+                    isFirst = waiting.isEmpty();
+                    waiting.add(applier);
+                }
+            }
+            if (known != null) {
+                applier.apply(headers(known));
+            } else if (isFirst) {
+                ask(channel);
+            }
+        }
+    }
+
+    private static Metadata headers(String token) {
+        var headers = new Metadata();
+        if (!token.isEmpty()) {
+            headers.put(TOKEN, token);
+        }
+        return headers;
+    }
+
+    private void ask(Channel channel) {
+        var options = CallOptions.DEFAULT.withDeadlineAfter(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+        ClientCalls.asyncUnaryCall(
+                channel.newCall(AuthGrpc.getAuthenticateMethod(), options),
+                request,
+                new StreamObserver<AuthenticateResponse>() {
+
+                    private @Nullable String given;
+
+                    @Override
+                    public void onNext(AuthenticateResponse answer) {
+                        given = answer.getToken();
+                    }
+
+                    @Override
+                    public void onError(Throwable error) {
+                        var status = Status.fromThrowable(error);
+                        var text = String.valueOf(status.getDescription());
+                        if (text.endsWith("authentication is not enabled")) {
+                            end("", Status.OK);
+                        } else if (text.contains("authentication failed")) {
+                            end(null, Status.UNAUTHENTICATED.withDescription(text));
+                        } else {
+                            end(null, Status.UNAVAILABLE.withDescription("sign-on: " + text));
+                        }
+                    }
+
+                    @Override
+                    public void onCompleted() {
+                        end(given, Status.UNAVAILABLE.withDescription("sign-on: no answer"));
+                    }
+                });
+    }
+
+    /// @param given null if there is none, because of `status`
+    private void end(@Nullable String given, Status status) {
+        List<CallCredentials.MetadataApplier> all;
+        synchronized (this) {
+            if (given != null) {
+                isKnown = true;
+                token = given;
+                since = System.nanoTime();
+            }
+            all = waiting;
+            waiting = new ArrayList<>();
+        }
+        for (var one : all) {
+            if (given == null) {
+                one.fail(status);
+            } else {
+                one.apply(headers(given));
+            }
+        }
+    }
+}

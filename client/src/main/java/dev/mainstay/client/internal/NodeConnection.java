@@ -1,0 +1,135 @@
+package dev.mainstay.client.internal;
+
+import io.grpc.Channel;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// One node as this client sees it: its channels, and how it behaved lately. Any thread.
+///
+/// Streams have a channel of their own: a bulk watch must not fill the connection that calls use.
+public final class NodeConnection {
+
+    private static final long BACK_OFF_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int BACK_OFF_DOUBLINGS_MAX = 5;
+    private static final long WAKE_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final String address;
+    private final Transport transport;
+
+    /// Guards the making of channels and `isClosed`.
+    private final Object making = new Object();
+
+    /// @param lastWake when it was last told to connect at once
+    private record Link(ManagedChannel channel, AtomicLong lastWake) {}
+
+    // Written once under `making`, read without it on every call.
+    private volatile @Nullable Link calls;
+    private volatile @Nullable Link streams;
+    private boolean isClosed;
+
+    // A hint that threads may race on: at worst one attempt goes to a node that was just seen down.
+    private volatile int failures;
+    private volatile long notBefore;
+
+    NodeConnection(String address, Transport transport) {
+        this.address = address;
+        this.transport = transport;
+    }
+
+    /// `host:port`.
+    public String address() {
+        return address;
+    }
+
+    Channel calls() {
+        var made = calls;
+        if (made == null) {
+            synchronized (making) {
+                made = calls;
+                if (made == null) {
+                    made = open();
+                    calls = made;
+                }
+            }
+        }
+        return awake(made);
+    }
+
+    public Channel streams() {
+        var made = streams;
+        if (made == null) {
+            synchronized (making) {
+                made = streams;
+                if (made == null) {
+                    made = open();
+                    streams = made;
+                }
+            }
+        }
+        return awake(made);
+    }
+
+    private Link open() {
+        var channel = transport.open(address);
+        if (isClosed) {
+            channel.shutdownNow();
+        }
+        return new Link(channel, new AtomicLong(System.nanoTime()));
+    }
+
+    /// gRPC waits up to two minutes between two connects. When to try again is decided here, so a
+    /// channel that failed connects soon.
+    private static ManagedChannel awake(Link link) {
+        if (link.channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            long now = System.nanoTime();
+            long last = link.lastWake.get();
+            // Many calls wait for the same connection: one of them asks for it.
+            if (now - last > WAKE_GAP_NANOS && link.lastWake.compareAndSet(last, now)) {
+                link.channel.resetConnectBackoff();
+            }
+        }
+        return link.channel;
+    }
+
+    boolean isUsable(long now) {
+        return failures == 0 || notBefore - now <= 0;
+    }
+
+    /// Earlier is better among nodes that all failed.
+    long notBefore() {
+        return notBefore;
+    }
+
+    public void succeeded() {
+        if (failures != 0) {
+            failures = 0;
+        }
+    }
+
+    public void failed() {
+        int before = failures;
+        notBefore =
+                System.nanoTime()
+                        + (BACK_OFF_MIN_NANOS << Math.min(before, BACK_OFF_DOUBLINGS_MAX));
+        failures = Math.min(before, BACK_OFF_DOUBLINGS_MAX) + 1;
+    }
+
+    void close() {
+        synchronized (making) {
+            isClosed = true;
+            for (var link : new Link[] {calls, streams}) {
+                if (link != null) {
+                    link.channel.shutdownNow();
+                }
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return address;
+    }
+}

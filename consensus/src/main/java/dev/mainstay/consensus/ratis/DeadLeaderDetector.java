@@ -1,0 +1,94 @@
+package dev.mainstay.consensus.ratis;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/// Whether the process of this member's leader has ended, known long before its silence says
+/// something: the system closes the connections of a process that ends, and refuses new ones.
+///
+/// That takes no term from anybody. A follower that is told so asks for pre-votes at once, and gets
+/// them from others who find the same. Where a network only drops what is sent, the election
+/// timeout decides. Any thread.
+final class DeadLeaderDetector {
+
+    private static final int CONNECT_MILLIS_MAX = 200;
+
+    /// The port may be closed a moment later than the connections.
+    private static final int LOOKS = 5;
+
+    private static final long PAUSE_NANOS = 20_000_000;
+
+    private final RaftServer.Division division;
+    private final Predicate<RaftPeerId> isAbsent;
+
+    /// @param isAbsent whether a member was connected to this one, and is not
+    DeadLeaderDetector(RaftServer.Division division, Predicate<RaftPeerId> isAbsent) {
+        this.division = division;
+        this.isAbsent = isAbsent;
+    }
+
+    /// Whether `member` is the leader that this one follows, and has ended. May wait for a moment.
+    boolean isDead(RaftPeerId member) {
+        for (int look = 0; look < LOOKS && isLeader(member) && isAbsent.test(member); look++) {
+            if (isRefused(member)) {
+                return true;
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+        return false;
+    }
+
+    private boolean isLeader(RaftPeerId member) {
+        var info = division.getInfo();
+        return info.isFollower() && member.equals(info.getLeaderId());
+    }
+
+    private boolean isRefused(RaftPeerId member) {
+        var peer = division.getRaftConf().getPeer(member);
+        try {
+            return peer != null
+                    && UninterruptibleTask.await(
+                            () -> isRefused(peer.getAddress()), CONNECT_MILLIS_MAX, "no answer");
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    static boolean isRefused(String address) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(MemberConnection.socketAddress(address), CONNECT_MILLIS_MAX);
+            return false;
+        } catch (ConnectException _) {
+            return true;
+        }
+    }
+
+    /// Ratis gives no pre-vote while the leader was heard a moment ago.
+    RequestVoteReplyProto judge(RequestVoteRequestProto request, RequestVoteReplyProto answer) {
+        var leader = division.getInfo().getLeaderId();
+        var given = answer.getServerReply();
+        boolean isFit =
+                !given.getSuccess()
+                        && !answer.getShouldShutdown()
+                        && leader != null
+                        && request.getCandidateTerm() >= answer.getTerm()
+                        && hasAll(request, division.getRaftLog().getLastEntryTermIndex());
+        return isFit && isDead(leader)
+                ? answer.toBuilder().setServerReply(given.toBuilder().setSuccess(true)).build()
+                : answer;
+    }
+
+    private static boolean hasAll(RequestVoteRequestProto candidate, @Nullable TermIndex last) {
+        return last == null
+                || TermIndex.valueOf(candidate.getCandidateLastEntry()).compareTo(last) >= 0;
+    }
+}

@@ -1,0 +1,60 @@
+package dev.mainstay.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.Await;
+import dev.mainstay.consensus.LeadershipOffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class InterimLeaderTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    @TempDir private Path root;
+
+    @Test
+    void whoAloneHasTheLastEntriesAndCannotApply_passesThemOnWithItsPlace() throws Exception {
+        try (var group = LocalGroup.started(root, 3, LocalGroup.Options::calm)) {
+            var leader = group.awaitLeader();
+            var behind = group.followersOf(leader).getFirst();
+            var other = group.followersOf(leader).getLast();
+            leader.commit("first");
+            Await.until("all have it", () -> other.machine().has("first"));
+            long term = leader.log().standing().term();
+
+            // It cannot apply anything meanwhile.
+            synchronized (behind.machine()) {
+                for (int i = 0; i < 20; i++) {
+                    leader.commit("command " + i);
+                }
+                group.firewall().cut(leader.id(), other.id());
+                leader.commit("last");
+                leader.stop();
+
+                Await.until("the other leads", () -> other.log().standing().isReady());
+                assertThat(other.log().offer())
+                        .isEqualTo(new LeadershipOffer(other.log().standing().term(), true));
+                assertThat(other.log().standing().term()).isGreaterThan(term + 1);
+                assertThat(other.machine().has("last")).isTrue();
+                other.commit("after");
+            }
+            Await.until("it has caught up", () -> behind.machine().has("after"));
+            assertThat(behind.machine().commands()).isEqualTo(other.machine().commands());
+        }
+    }
+
+    @Test
+    void whoIsSoonThrough_stays() {
+        var spent = Duration.ofMillis(100);
+
+        assertThat(InterimLeader.takesLong(0, 0, spent, TIMEOUT)).isFalse();
+        assertThat(InterimLeader.takesLong(3, 0, spent, TIMEOUT)).isFalse();
+        assertThat(InterimLeader.takesLong(1_000, 250, spent, TIMEOUT)).isFalse();
+        assertThat(InterimLeader.takesLong(6_000, 250, spent, TIMEOUT)).isTrue();
+        // One entry may be large.
+        assertThat(InterimLeader.takesLong(2, 0, Duration.ofMillis(300), TIMEOUT)).isTrue();
+    }
+}

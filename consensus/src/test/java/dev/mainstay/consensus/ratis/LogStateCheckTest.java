@@ -1,0 +1,69 @@
+package dev.mainstay.consensus.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.LogPosition;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// On files that Ratis wrote: some closed segments and an open one.
+class LogStateCheckTest {
+
+    @TempDir private Path root;
+    private Path current = Path.of("");
+    private List<SegmentFile> segments = List.of();
+
+    @BeforeEach
+    void writeALog() throws Exception {
+        try (var group = LocalGroup.started(root, 1, LogFixtures::smallSegments)) {
+            var node = group.awaitLeader();
+            LogFixtures.commitKilobytes(node, 200);
+            node.stop();
+            current = LogFixtures.current(node);
+            segments = SegmentFile.in(current);
+        }
+        assertThat(segments).hasSizeGreaterThan(2);
+    }
+
+    private static LogPosition at(long term, long index) {
+        return new LogPosition(term, new LogIndex(index));
+    }
+
+    @Test
+    void aLogThatGoesBeyondTheState_stays() throws Exception {
+        LogStateCheck.reconcile(current, at(1, segments.getFirst().end()));
+
+        assertThat(SegmentFile.in(current)).isEqualTo(segments);
+    }
+
+    @Test
+    void aLogThatEndsBeforeTheState_goes() throws Exception {
+        LogStateCheck.reconcile(current, at(1, 1_000_000));
+
+        assertThat(SegmentFile.in(current)).isEmpty();
+    }
+
+    /// What follows the state may have been acknowledged.
+    @Test
+    void aDamagedLog_isNotTakenForOneThatEndsBeforeTheState() throws Exception {
+        var first = segments.getFirst();
+        try (var file = new RandomAccessFile(first.file().toFile(), "rw")) {
+            file.seek(Segment.HEADER_BYTES + 200);
+            int before = file.read();
+            file.seek(Segment.HEADER_BYTES + 200);
+            file.write(before ^ 1);
+        }
+
+        assertThatThrownBy(() -> LogStateCheck.reconcile(current, at(1, first.end())))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("replace this member");
+        assertThat(SegmentFile.in(current)).isEqualTo(segments);
+    }
+}

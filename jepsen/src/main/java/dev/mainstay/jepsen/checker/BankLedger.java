@@ -1,0 +1,117 @@
+package dev.mainstay.jepsen.checker;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The accounts of a bank as its ledger tells them: every state that each of them ever had.
+/// Immutable.
+///
+/// Each transfer counts the versions of its two accounts up, so a read that shows versions can be
+/// held to one state exactly.
+final class BankLedger {
+
+    /// A row of the ledger, which is what a transfer is in a history too.
+    record Transfer(long id, int from, int to, long amount, long fromVersion, long toVersion) {
+
+        static Transfer of(@Nullable Object tree) {
+            return new Transfer(
+                    EventValues.number(tree, 0),
+                    (int) EventValues.number(tree, 1),
+                    (int) EventValues.number(tree, 2),
+                    EventValues.number(tree, 3),
+                    EventValues.number(tree, 4),
+                    EventValues.number(tree, 5));
+        }
+
+        private long versionOf(int account) {
+            return account == from ? fromVersion : toVersion;
+        }
+    }
+
+    /// An account between two transfers.
+    ///
+    /// @param others what version of each account the transfers up to here have left behind
+    private record State(long balance, long[] others) {}
+
+    private final List<List<State>> accounts = new ArrayList<>();
+
+    /// @param ledger without any row twice
+    /// @param opening balance of each account
+    BankLedger(Iterable<Transfer> ledger, int size, long opening, Findings findings) {
+        for (var account = 0; account < size; account++) {
+            Map<Long, Transfer> byVersion = new TreeMap<>();
+            for (var transfer : ledger) {
+                if (transfer.from() != account && transfer.to() != account) {
+                    continue;
+                }
+                var other = byVersion.put(transfer.versionOf(account), transfer);
+                if (other != null) {
+                    findings.add(
+                            "lost-update",
+                            "transfers %d and %d both made version %d of account %d"
+                                    .formatted(
+                                            other.id(),
+                                            transfer.id(),
+                                            transfer.versionOf(account),
+                                            account));
+                }
+            }
+            accounts.add(states(account, size, opening, byVersion, findings));
+        }
+    }
+
+    private static List<State> states(
+            int account, int size, long opening, Map<Long, Transfer> byVersion, Findings findings) {
+        List<State> states = new ArrayList<>();
+        states.add(new State(opening, new long[size]));
+        for (var step : byVersion.entrySet()) {
+            if (step.getKey() != states.size()) {
+                findings.add(
+                        "torn-transfer",
+                        "version %d of account %d was made by a transfer that is not in the ledger"
+                                .formatted(states.size(), account));
+                return states;
+            }
+            var transfer = step.getValue();
+            var before = states.getLast();
+            var others = before.others().clone();
+            others[transfer.from()] = Math.max(others[transfer.from()], transfer.fromVersion());
+            others[transfer.to()] = Math.max(others[transfer.to()], transfer.toVersion());
+            var amount = transfer.from() == account ? -transfer.amount() : transfer.amount();
+            states.add(new State(before.balance() + amount, others));
+        }
+        return states;
+    }
+
+    /// Why no moment had these balances together; empty if one had.
+    String objection(long[] balances, long[] versions) {
+        for (var account = 0; account < versions.length; account++) {
+            var states = accounts.get(account);
+            var version = versions[account];
+            if (version >= states.size()) {
+                return "nobody made version %d of account %d".formatted(version, account);
+            }
+            var state = states.get((int) version);
+            if (state.balance() != balances[account]) {
+                return "account %d had %d at version %d, not %d"
+                        .formatted(account, state.balance(), version, balances[account]);
+            }
+            for (var other = 0; other < versions.length; other++) {
+                if (state.others()[other] > versions[other]) {
+                    return ("version %d of account %d came with version %d of account %d, and only"
+                                    + " %d of that was seen")
+                            .formatted(
+                                    version,
+                                    account,
+                                    state.others()[other],
+                                    other,
+                                    versions[other]);
+                }
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,91 @@
+package dev.mainstay.jepsen.checker;
+
+import dev.mainstay.jepsen.history.Event;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Once no fault is under way, somebody's write is acknowledged soon: a majority has found itself.
+///
+/// What is soon is generous, as all nodes may share a small machine. Members may take longer than a
+/// majority, for they may have a checkpoint to fetch; whoever makes the faults waits for them. One
+/// pass over all workloads together, for one thread.
+public final class RecoveryChecker implements Consumer<Event> {
+
+    private static final Duration MAJORITY = Duration.ofSeconds(60);
+    // After all nodes were down: each has to start, and to replay its log.
+    private static final Duration ALL_STARTED = Duration.ofMinutes(4);
+    private static final String ALL_WERE_DOWN = "/all";
+    // What SQL acknowledges has no revision.
+    private static final Set<String> SQL = Set.of("transfer", "txn");
+    // Fewer writes than this prove nothing: the suite itself may have stood still.
+    private static final int WRITES_MIN = 20;
+
+    private final Findings findings = new Findings("recovery");
+    private final Set<Long> open = new HashSet<>();
+    // The end of the last fault, until a write is acknowledged or another fault begins.
+    private @Nullable Event healed;
+    private int writes;
+    private long now;
+
+    @Override
+    public void accept(Event event) {
+        now = event.nanos();
+        if (event.process() == Event.NEMESIS) {
+            acceptFault(event);
+        } else if (event.about().mode().isEmpty()) {
+            acceptWrite(event);
+        }
+    }
+
+    private void acceptFault(Event event) {
+        judge();
+        // Faults carry their number there.
+        var number = event.about().term();
+        if (event.isCompletion()) {
+            open.remove(number);
+        } else {
+            open.add(number);
+        }
+        healed = event.isCompletion() && open.isEmpty() ? event : null;
+        writes = 0;
+    }
+
+    private void acceptWrite(Event event) {
+        if (!event.isCompletion()) {
+            writes++;
+        } else if (event.type() == Event.Type.OK && isStored(event)) {
+            judge();
+            healed = null;
+        }
+    }
+
+    private static boolean isStored(Event event) {
+        return event.about().revision() > 0 || SQL.contains(event.function());
+    }
+
+    private void judge() {
+        if (healed == null) {
+            return;
+        }
+        findings.count("recoveries", 1);
+        var silence = Duration.ofNanos(now - healed.nanos());
+        var atMost = healed.function().endsWith(ALL_WERE_DOWN) ? ALL_STARTED : MAJORITY;
+        if (silence.compareTo(atMost) > 0 && writes >= WRITES_MIN) {
+            findings.add(
+                    "slow-recovery",
+                    "no write was acknowledged for %d s after %s was over, though %d were tried"
+                            .formatted(silence.toSeconds(), healed.function(), writes),
+                    List.of(healed.index()));
+        }
+    }
+
+    /// Of all events so far; to be asked once.
+    public CheckerVerdict verdict() {
+        judge();
+        return findings.verdict();
+    }
+}

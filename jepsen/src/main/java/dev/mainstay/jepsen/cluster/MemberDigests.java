@@ -1,0 +1,112 @@
+package dev.mainstay.jepsen.cluster;
+
+import dev.mainstay.client.proto.AdminGrpc;
+import dev.mainstay.client.proto.DigestRequest;
+import dev.mainstay.client.proto.DigestResponse;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// The proof that Mainstay's members hold the same: their digests at one log index.
+public final class MemberDigests {
+
+    private static final int DEADLINE_SECONDS = 20;
+
+    private MemberDigests() {}
+
+    /// Waits, bounded, until all members were seen at one index; answers their digests there, which
+    /// are equal or the members have diverged. The cluster should be at rest.
+    public static List<DigestResponse> atOneIndex(KvCluster cluster, Duration atMost) {
+        return atOneIndex(cluster.endpoints(), atMost);
+    }
+
+    /// As the other form, of the members at these gRPC addresses.
+    public static List<DigestResponse> atOneIndex(List<String> endpoints, Duration atMost) {
+        var found = new ArrayList<DigestResponse>();
+        Await.until(
+                "all members have applied the same index",
+                atMost,
+                () -> {
+                    found.clear();
+                    found.addAll(all(endpoints));
+                    return found.size() == endpoints.size()
+                            && found.stream().mapToLong(DigestResponse::getIndex).distinct().count()
+                                    == 1;
+                },
+                found::toString);
+        return List.copyOf(found);
+    }
+
+    /// The members whose stored state is not what their digest says: that is kept up with each
+    /// entry, and would not know of a row that was lost. Reads all of their states.
+    public static List<String> damaged(List<String> endpoints, Duration atMost) {
+        var damaged = new ArrayList<String>();
+        for (var endpoint : endpoints) {
+            Await.until(
+                    endpoint + " has read all of its state",
+                    atMost,
+                    () -> hasRead(endpoint, damaged),
+                    damaged::toString);
+        }
+        return List.copyOf(damaged);
+    }
+
+    private static boolean hasRead(String endpoint, List<String> damaged) {
+        var channel = Channels.to(endpoint);
+        try {
+            var _ =
+                    AdminGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+                            .digest(DigestRequest.newBuilder().setRecompute(true).build());
+            return true;
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.DATA_LOSS) {
+                return false;
+            }
+            damaged.add(endpoint + ": " + e.getStatus().getDescription());
+            return true;
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    /// Whether all of them answer now, though perhaps never at one index.
+    public static boolean doAnswer(List<String> endpoints) {
+        return all(endpoints).size() == endpoints.size();
+    }
+
+    /// Whether digests taken at one index are those of members that hold the same.
+    public static boolean areEqual(List<DigestResponse> digests) {
+        return digests.stream().distinct().count() == 1;
+    }
+
+    private static List<DigestResponse> all(List<String> endpoints) {
+        var highest = 0L;
+        for (var endpoint : endpoints) {
+            highest = Math.max(highest, ask(endpoint, 0).map(DigestResponse::getIndex).orElse(0L));
+        }
+        var answers = new ArrayList<DigestResponse>();
+        for (var endpoint : endpoints) {
+            ask(endpoint, highest).ifPresent(answers::add);
+        }
+        return answers;
+    }
+
+    private static Optional<DigestResponse> ask(String endpoint, long atLeast) {
+        var channel = Channels.to(endpoint);
+        try {
+            return Optional.of(
+                    AdminGrpc.newBlockingStub(channel)
+                            .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)
+                            .digest(DigestRequest.newBuilder().setAtLeast(atLeast).build()));
+        } catch (StatusRuntimeException e) {
+            return Optional.empty();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}

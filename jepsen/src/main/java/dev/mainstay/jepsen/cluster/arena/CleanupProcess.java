@@ -1,0 +1,50 @@
+package dev.mainstay.jepsen.cluster.arena;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// A process beside the suite that undoes what the suite has made, should that be killed. It sleeps
+/// until its input ends, and the kernel ends that together with the suite.
+final class CleanupProcess {
+
+    private final Process process;
+
+    private CleanupProcess(Process process) {
+        this.process = process;
+    }
+
+    static CleanupProcess start() throws IOException {
+        // In a session of its own: what a terminal sends to the suite is not for it.
+        var line =
+                List.of(
+                        "setsid",
+                        "sh",
+                        "-c",
+                        "read -r word; [ \"$word\" = done ] || exec \"$@\"",
+                        "watchdog",
+                        ProcessHandle.current().info().command().orElse("java"),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Xmx64m",
+                        "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        CleanupProcess.class.getName());
+        return new CleanupProcess(
+                new ProcessBuilder(line)
+                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .start());
+    }
+
+    public static void main(String[] args) throws IOException {
+        var _ = RunResources.sweep();
+    }
+
+    /// Nothing is left to undo.
+    void dismiss() throws IOException {
+        try (var word = process.getOutputStream()) {
+            word.write("done\n".getBytes(StandardCharsets.US_ASCII));
+        }
+    }
+}

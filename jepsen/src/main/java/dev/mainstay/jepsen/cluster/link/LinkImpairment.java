@@ -1,0 +1,34 @@
+package dev.mainstay.jepsen.cluster.link;
+
+/// What stands in the way on one directed link.
+///
+/// @param jitterNanos added to the delay, evenly distributed from zero
+/// @param lossPercent of pieces
+record LinkImpairment(boolean isCut, long delayNanos, long jitterNanos, int lossPercent) {
+
+    static final LinkImpairment NONE = new LinkImpairment(false, 0, 0, 0);
+
+    LinkImpairment {
+        if (delayNanos < 0 || jitterNanos < 0 || lossPercent < 0 || lossPercent > 100) {
+            throw new IllegalArgumentException(
+                    "delay %d ns, jitter %d ns, loss %d %%"
+                            .formatted(delayNanos, jitterNanos, lossPercent));
+        }
+    }
+
+    boolean isNone() {
+        return !isCut && delayNanos == 0 && jitterNanos == 0 && lossPercent == 0;
+    }
+
+    LinkImpairment cut() {
+        return new LinkImpairment(true, delayNanos, jitterNanos, lossPercent);
+    }
+
+    LinkImpairment delayed(long nanos, long jitter) {
+        return new LinkImpairment(isCut, nanos, jitter, lossPercent);
+    }
+
+    LinkImpairment losing(int percent) {
+        return new LinkImpairment(isCut, delayNanos, jitterNanos, percent);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.mainstay.jepsen.nemesis;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// The part of a fault that goes on while the schedule waits, on a virtual thread of its own.
+///
+/// @param <T> what it has to tell at its end
+final class BackgroundFault<T> {
+
+    private final Stop stop;
+    private final FutureTask<T> task;
+
+    private BackgroundFault(Stop stop, FutureTask<T> task) {
+        this.stop = stop;
+        this.task = task;
+    }
+
+    interface Work<T> {
+        T run(Stop stop) throws IOException, InterruptedException;
+    }
+
+    /// How the work learns that it should come to its end.
+    static final class Stop {
+
+        private final CountDownLatch asked = new CountDownLatch(1);
+
+        boolean isAsked() {
+            return asked.getCount() == 0;
+        }
+
+        /// Waits, but not longer than until asked to stop.
+        void await(long millis) throws InterruptedException {
+            var _ = asked.await(millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    static <T> BackgroundFault<T> start(Work<T> work) {
+        var stop = new Stop();
+        Callable<T> call = () -> work.run(stop);
+        var task = new FutureTask<>(call);
+        Thread.ofVirtual().name("fault").start(task);
+        return new BackgroundFault<>(stop, task);
+    }
+
+    /// Asks it to stop and waits for its end; breaks it off when the time is over, and not when the
+    /// caller is interrupted: nobody else would start a node that it has stopped.
+    T end(Duration atMost) throws IOException {
+        stop.asked.countDown();
+        var deadline = System.nanoTime() + atMost.toNanos();
+        var isInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    return task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                } catch (InterruptedException _) {
+                    isInterrupted = true;
+                }
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(String.valueOf(e.getCause()), e);
+        } catch (TimeoutException e) {
+            throw new IOException("not over after %d s".formatted(atMost.toSeconds()), e);
+        } finally {
+            task.cancel(true);
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

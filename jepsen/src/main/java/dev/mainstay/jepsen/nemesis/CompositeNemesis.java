@@ -1,0 +1,82 @@
+package dev.mainstay.jepsen.nemesis;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
+import java.util.random.RandomGenerator;
+
+/// A nemesis put together from its parts.
+record CompositeNemesis(
+        Title title,
+        String worksOn,
+        IntUnaryOperator takesOf,
+        Function<Arena, Optional<String>> obstacleIn,
+        Doing doing)
+        implements Nemesis {
+
+    record Title(String family, String kind, String about) {}
+
+    interface Doing {
+        Fault begin(Arena arena, RandomGenerator random) throws IOException, InterruptedException;
+    }
+
+    static final String PROCESSES = "processes";
+    static final String LINKS = "links";
+    static final String LEADERSHIP = "leadership";
+
+    /// For what needs all other nodes to come to its end: in a cluster of any size its company
+    /// takes none of them.
+    static int minority(int nodes) {
+        return (nodes - 1) / 2;
+    }
+
+    /// On processes, taking one node at a time, possible everywhere.
+    static CompositeNemesis of(String family, String kind, String about, Doing doing) {
+        return new CompositeNemesis(
+                new Title(family, kind, about), PROCESSES, _ -> 1, _ -> Optional.empty(), doing);
+    }
+
+    CompositeNemesis on(String what) {
+        return new CompositeNemesis(title, what, takesOf, obstacleIn, doing);
+    }
+
+    CompositeNemesis taking(IntUnaryOperator nodes) {
+        return new CompositeNemesis(title, worksOn, nodes, obstacleIn, doing);
+    }
+
+    CompositeNemesis unless(Function<Arena, Optional<String>> obstacle) {
+        return new CompositeNemesis(title, worksOn, takesOf, obstacle, doing);
+    }
+
+    @Override
+    public String family() {
+        return title.family();
+    }
+
+    @Override
+    public String kind() {
+        return title.kind();
+    }
+
+    @Override
+    public String about() {
+        return title.about();
+    }
+
+    @Override
+    public int takes(int nodes) {
+        return takesOf.applyAsInt(nodes);
+    }
+
+    @Override
+    public Optional<String> obstacle(Arena arena) {
+        return obstacleIn.apply(arena);
+    }
+
+    @Override
+    public Fault begin(Arena arena, RandomGenerator random)
+            throws IOException, InterruptedException {
+        return doing.begin(arena, random);
+    }
+}

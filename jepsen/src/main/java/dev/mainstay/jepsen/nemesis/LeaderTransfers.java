@@ -1,0 +1,70 @@
+package dev.mainstay.jepsen.nemesis;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// Leadership that is handed over all the time.
+final class LeaderTransfers {
+
+    private static final int EVERY_MILLIS_MIN = 1_000;
+    private static final int EVERY_MILLIS_MAX = 3_000;
+    // For the first one that is granted: none is while a new member fetches the state.
+    private static final Duration FIRST = Duration.ofMinutes(4);
+
+    private LeaderTransfers() {}
+
+    static List<Nemesis> all() {
+        return List.of(
+                CompositeNemesis.of(
+                                "transfer",
+                                "storm",
+                                "leadership is handed over every 1 to 3 s",
+                                LeaderTransfers::storm)
+                        .on(CompositeNemesis.LEADERSHIP)
+                        .taking(_ -> 0));
+    }
+
+    private static Fault storm(Arena arena, RandomGenerator random) {
+        var term = ArenaQueries.term(arena);
+        var meanwhile = BackgroundFault.start(stop -> transfers(arena, random, stop));
+        return new CompositeFault(
+                List.of(),
+                "leadership transfers",
+                () -> {
+                    var granted = meanwhile.end(FIRST.plusSeconds(20));
+                    return new Fault.Evidence(
+                            granted > 0,
+                            "%d granted, %s".formatted(granted, ArenaQueries.terms(term, arena)));
+                });
+    }
+
+    private static int transfers(Arena arena, RandomGenerator random, BackgroundFault.Stop stop)
+            throws IOException, InterruptedException {
+        var granted = 0;
+        var deadline = System.nanoTime() + FIRST.toNanos();
+        // Asking for one that is cut off takes seconds: the next attempt is for another one.
+        var refused = -1;
+        while (!stop.isAsked() || (granted == 0 && System.nanoTime() - deadline < 0)) {
+            var target = target(arena, refused, random);
+            if (target >= 0 && arena.transfer(target)) {
+                granted++;
+                refused = -1;
+                stop.await(random.nextInt(EVERY_MILLIS_MIN, EVERY_MILLIS_MAX));
+            } else {
+                refused = target;
+                Thread.sleep(100);
+            }
+        }
+        return granted;
+    }
+
+    /// A node that does not lead, another one than `refused` if there is one; -1 if there is none.
+    private static int target(Arena arena, int refused, RandomGenerator random) {
+        int leader = arena.leader().orElse(-1);
+        var others = ArenaQueries.running(arena).stream().filter(node -> node != leader).toList();
+        var better = others.stream().filter(node -> node != refused).toList();
+        return others.isEmpty() ? -1 : ArenaQueries.any(better.isEmpty() ? others : better, random);
+    }
+}

@@ -1,0 +1,52 @@
+package dev.mainstay.jepsen.torture;
+
+import dev.mainstay.client.KeyRange;
+import dev.mainstay.client.KeyValueStore;
+import dev.mainstay.client.RangeOptions;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What runs write into somebody's own cluster: each under a folder of its own, below [#ROOT].
+final class ExternalClusterKeys {
+
+    static final String ROOT = "torture/";
+
+    // One entry of the log carries all that a delete removes, and has a greatest size.
+    private static final int PAGE = 500;
+    private static final int FOLDERS_MAX = 10;
+
+    private ExternalClusterKeys() {}
+
+    /// Removes a run's keys, a page at a time.
+    static void remove(KeyValueStore store, String folder) throws InterruptedException {
+        var range = KeyRange.prefix(folder);
+        while (true) {
+            var found = store.getAll(range, RangeOptions.DEFAULT.keysOnly().limit(PAGE)).entries();
+            if (found.size() < 2) {
+                var _ = store.delete(range);
+                return;
+            }
+            var _ = store.delete(KeyRange.between(range.from(), found.getLast().key()));
+        }
+    }
+
+    /// The folders that there are, but not too many. Nothing tells whether a run still uses one: it
+    /// may run on another machine, and be cut off from the cluster.
+    static List<String> folders(KeyValueStore store) throws InterruptedException {
+        var folders = new ArrayList<String>();
+        var end = KeyRange.prefix(ROOT).end();
+        var range = KeyRange.prefix(ROOT);
+        while (folders.size() < FOLDERS_MAX) {
+            var first = store.getAll(range, RangeOptions.DEFAULT.keysOnly().limit(1)).entry();
+            if (first.isEmpty()) {
+                return folders;
+            }
+            var key = first.get().key().text();
+            var slash = key.indexOf('/', ROOT.length());
+            var folder = slash < 0 ? key : key.substring(0, slash + 1);
+            folders.add(folder);
+            range = KeyRange.between(KeyRange.prefix(folder).end(), end);
+        }
+        return folders;
+    }
+}

@@ -1,0 +1,57 @@
+package dev.mainstay.jepsen.torture;
+
+import dev.mainstay.jepsen.checker.Anomaly;
+import dev.mainstay.jepsen.checker.CheckerVerdict;
+import dev.mainstay.jepsen.history.Event;
+import dev.mainstay.jepsen.history.HistoryFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// What came out when the members were compared.
+///
+/// @param revisions those at which some members have a version of a key that others have not; the
+///   first few
+record MemberComparison(CheckerVerdict verdict, Set<Long> revisions) {
+
+    private static final List<String> READS = List.of("read", "look", "events", "progress");
+
+    MemberComparison {
+        revisions = Set.copyOf(revisions);
+    }
+
+    static MemberComparison of(CheckerVerdict verdict) {
+        return new MemberComparison(verdict, Set.of());
+    }
+
+    /// The verdict with the calls that made those versions.
+    CheckerVerdict withCalls(Path history) throws IOException {
+        if (revisions.isEmpty()) {
+            return verdict;
+        }
+        var calls = new ArrayList<Long>();
+        HistoryFile.forEach(
+                history,
+                event -> {
+                    if (isWrite(event)) {
+                        calls.add(event.index());
+                    }
+                });
+        return new CheckerVerdict(
+                verdict.checker(),
+                verdict.outcome(),
+                verdict.anomalies().stream()
+                        .map(found -> new Anomaly(found.name(), calls, found.explanation()))
+                        .toList(),
+                verdict.counts());
+    }
+
+    private boolean isWrite(Event event) {
+        return event.type() == Event.Type.OK
+                && revisions.contains(event.about().revision())
+                && !event.about().mode().equals("strict")
+                && !READS.contains(event.function());
+    }
+}

@@ -1,0 +1,150 @@
+package dev.mainstay.jepsen.workload;
+
+import dev.mainstay.client.DataLossException;
+import dev.mainstay.client.DiskFullException;
+import dev.mainstay.client.MainstayException;
+import dev.mainstay.client.NoLeaderException;
+import dev.mainstay.client.OutcomeUnknownException;
+import dev.mainstay.client.UnavailableException;
+import dev.mainstay.jepsen.history.Event;
+import dev.mainstay.jepsen.history.OpFailure;
+import io.grpc.Status;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/// What a call that did not end well is in a history: certainly nothing, or unknown.
+///
+/// A read has no effect, so a read that fails is always [Event.Type#FAIL]. A write is unknown
+/// unless the exception says for certain that it was not carried out.
+///
+/// @param type [Event.Type#FAIL] or [Event.Type#INFO]
+record FailedCalls(Event.Type type, OpFailure failure) {
+
+    static FailedCalls ofRead(MainstayException e) {
+        return new FailedCalls(Event.Type.FAIL, new OpFailure(kind(e), text(e)));
+    }
+
+    static FailedCalls ofWrite(MainstayException e) {
+        // A node with damaged state does not say when it noticed.
+        var isUnknown = e.isMaybeCommitted() || e instanceof DataLossException || isPlain(e);
+        return new FailedCalls(
+                isUnknown ? Event.Type.INFO : Event.Type.FAIL, new OpFailure(kind(e), text(e)));
+    }
+
+    /// A raw call that only looks.
+    static FailedCalls ofRead(Status status) {
+        return new FailedCalls(Event.Type.FAIL, new OpFailure(kind(status), text(status)));
+    }
+
+    /// A raw call: certain only if the store itself decided against it.
+    static FailedCalls ofWrite(Status status) {
+        var kind = kind(status);
+        var isCertain = kind == OpFailure.Kind.REFUSED || kind == OpFailure.Kind.OVERLOAD;
+        return new FailedCalls(
+                isCertain ? Event.Type.FAIL : Event.Type.INFO, new OpFailure(kind, text(status)));
+    }
+
+    /// A transaction over SQL: unknown only if its connection, or the leader, was lost while it was
+    /// being committed. Throws for what no correct client should be told.
+    static FailedCalls ofSql(SQLException e, boolean isCommitting) {
+        var state = String.valueOf(e.getSQLState());
+        var kind =
+                switch (state) {
+                    case "40001", "40P01" -> OpFailure.Kind.CONFLICT;
+                    case "23514" -> OpFailure.Kind.REFUSED;
+                    case "08001", "25006", "57P03" -> OpFailure.Kind.NOT_SENT;
+                    case "55P03", "57014" -> OpFailure.Kind.TIMEOUT;
+                    case "53100", "53200", "53300" -> OpFailure.Kind.OVERLOAD;
+                    case "08003", "08006", "08007", "57P01", "57P02" -> OpFailure.Kind.DISCONNECTED;
+                    default -> throw new IllegalStateException("%s: %s".formatted(state, e), e);
+                };
+        var isUnknown = isCommitting && kind == OpFailure.Kind.DISCONNECTED;
+        return new FailedCalls(
+                isUnknown ? Event.Type.INFO : Event.Type.FAIL,
+                new OpFailure(kind, state + ": " + shortened(e.getMessage())));
+    }
+
+    /// The same of a call that changes nothing.
+    FailedCalls ofRead() {
+        return new FailedCalls(Event.Type.FAIL, failure);
+    }
+
+    /// The same of a call that was made before, and may have had its effect then.
+    FailedCalls maybeDone() {
+        return new FailedCalls(Event.Type.INFO, failure);
+    }
+
+    /// Whoever made the call may make it again at once.
+    boolean isConflict() {
+        return failure.kind() == OpFailure.Kind.CONFLICT
+                || failure.kind() == OpFailure.Kind.REFUSED;
+    }
+
+    /// The call's thread was interrupted: the run is over.
+    static FailedCalls interrupted(boolean isRead) {
+        return new FailedCalls(
+                isRead ? Event.Type.FAIL : Event.Type.INFO,
+                new OpFailure(OpFailure.Kind.TIMEOUT, "interrupted"));
+    }
+
+    private static OpFailure.Kind kind(MainstayException e) {
+        return switch (e) {
+            case OutcomeUnknownException _, DataLossException _ -> broken(e);
+            case NoLeaderException _ -> OpFailure.Kind.NOT_SENT;
+            case UnavailableException u ->
+                    u.isMaybeCommitted() || isOverload(u) ? broken(u) : OpFailure.Kind.NOT_SENT;
+            case DiskFullException _ -> OpFailure.Kind.OVERLOAD;
+            default -> isPlain(e) ? broken(e) : OpFailure.Kind.REFUSED;
+        };
+    }
+
+    /// A status that the SDK has no type for.
+    private static boolean isPlain(MainstayException e) {
+        return e.getClass() == MainstayException.class;
+    }
+
+    private static boolean isOverload(MainstayException e) {
+        return status(e).getCode() == Status.Code.RESOURCE_EXHAUSTED;
+    }
+
+    private static OpFailure.Kind broken(MainstayException e) {
+        return kind(status(e));
+    }
+
+    private static Status status(MainstayException e) {
+        return e.getCause() == null ? Status.UNKNOWN : Status.fromThrowable(e.getCause());
+    }
+
+    private static OpFailure.Kind kind(Status status) {
+        return switch (status.getCode()) {
+            case DEADLINE_EXCEEDED -> OpFailure.Kind.TIMEOUT;
+            case RESOURCE_EXHAUSTED -> OpFailure.Kind.OVERLOAD;
+            case INVALID_ARGUMENT,
+                    NOT_FOUND,
+                    ALREADY_EXISTS,
+                    PERMISSION_DENIED,
+                    FAILED_PRECONDITION,
+                    ABORTED,
+                    OUT_OF_RANGE,
+                    UNIMPLEMENTED,
+                    UNAUTHENTICATED ->
+                    OpFailure.Kind.REFUSED;
+            case OK, CANCELLED, UNKNOWN, INTERNAL, UNAVAILABLE, DATA_LOSS ->
+                    OpFailure.Kind.DISCONNECTED;
+        };
+    }
+
+    private static String text(MainstayException e) {
+        var name = e.getClass().getSimpleName().replace("Exception", "");
+        return name + ": " + shortened(e.getMessage());
+    }
+
+    private static String text(Status status) {
+        return status.getCode() + ": " + shortened(status.getDescription());
+    }
+
+    private static String shortened(@Nullable String text) {
+        var whole = text == null ? "" : text;
+        return whole.length() <= 200 ? whole : whole.substring(0, 200);
+    }
+}

@@ -1,0 +1,180 @@
+package dev.mainstay.server.admin.http;
+
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
+import dev.mainstay.consensus.Role;
+import dev.mainstay.server.cluster.EventLog;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Members;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The JSON that the paths answer with: Patroni's shape, and what only we have under `mainstay`.
+final class StatusPages {
+
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSSSSSxxx").withZone(ZoneOffset.UTC);
+    private static final long EPOCH_MICROS = 946_684_800_000_000L;
+    private static final Duration ASK_MAX = Duration.ofSeconds(2);
+
+    private final Gateway gateway;
+    private final NodeConfig config;
+    private final Instant started = Instant.now();
+
+    StatusPages(Gateway gateway, NodeConfig config) {
+        this.gateway = gateway;
+        this.config = config;
+    }
+
+    private static String version() {
+        var packaged = StatusPages.class.getPackage().getImplementationVersion();
+        return packaged == null ? "unpackaged" : packaged;
+    }
+
+    /// What a health check tells those who may not see `/patroni`.
+    static String brief(Health health) {
+        return json(Map.of("state", health.state(), "role", role(health)));
+    }
+
+    private static String role(Health health) {
+        return health.leads() ? "primary" : "replica";
+    }
+
+    /// This node, as on `/patroni` and under every health check.
+    String node(Health health) {
+        var standing = health.standing();
+        var page = new LinkedHashMap<String, Object>();
+        page.put("state", health.state());
+        page.put("postmaster_start_time", TIME.format(started));
+        page.put("role", role(health));
+        page.put("xlog", xlog(health));
+        page.put("timeline", standing.term());
+        if (!standing.isLeader()) {
+            page.put("replication_state", health.replicationState());
+        }
+        if (standing.leader() == null) {
+            page.put("cluster_unlocked", true);
+        }
+        page.put("database_system_identifier", Long.toUnsignedString(gateway.clusterId()));
+        page.put("patroni", Map.of("version", version(), "scope", scope(), "name", config.name()));
+        page.put("mainstay", own(health));
+        return json(page);
+    }
+
+    private Map<String, Object> xlog(Health health) {
+        var position = gateway.store().position();
+        if (health.leads()) {
+            return Map.of("location", position.lsn());
+        }
+        return Map.of(
+                "received_location",
+                position.lsn() + health.lagBytes(),
+                "replayed_location",
+                position.lsn(),
+                "replayed_timestamp",
+                TIME.format(Instant.EPOCH.plusNanos(position.micros() * 1_000)),
+                "paused",
+                false);
+    }
+
+    private Map<String, Object> own(Health health) {
+        var standing = health.standing();
+        var own = new LinkedHashMap<String, Object>();
+        own.put("member", standing.self().toString());
+        boolean isReplica =
+                standing.role() == Role.FOLLOWER && gateway.membership().isReplica(standing.self());
+        own.put("role", isReplica ? "replica" : RoleNames.of(standing.role()));
+        own.put("leader", standing.leader() == null ? "" : standing.leader().name());
+        own.put("ready", health.isReady(HealthQuery.NONE));
+        own.put("term", standing.term());
+        own.put("committed", standing.committed().value());
+        own.put("applied", standing.applied().value());
+        own.put("lag", health.lagEntries());
+        own.put("revision", gateway.store().position().revision());
+        own.put("staleness_ms", gateway.stalenessMillis());
+        own.put("disk_full", gateway.isDiskFull());
+        return own;
+    }
+
+    /// All members, as on `/cluster`. Asks the others, so it may take a moment.
+    String cluster() throws InterruptedException {
+        var members = new ArrayList<Map<String, Object>>();
+        for (var report : gateway.members().ask(ASK_MAX)) {
+            members.add(member(report));
+        }
+        return json(Map.of("scope", scope(), "members", members));
+    }
+
+    /// Who has led, as `patronictl history` shows it: timeline, position, reason, time, leader.
+    String history() {
+        var leaders = new ArrayList<Object>();
+        for (var event : EventLog.all(gateway)) {
+            var change = event.change();
+            if (change != null) {
+                var at = Instant.EPOCH.plus(event.micros() + EPOCH_MICROS, ChronoUnit.MICROS);
+                leaders.add(
+                        List.of(
+                                event.term(),
+                                change.lsn(),
+                                change.reason(),
+                                at.toString(),
+                                event.member()));
+            }
+        }
+        return json(leaders);
+    }
+
+    private Map<String, Object> member(Members.MemberReport report) {
+        var member = report.member();
+        boolean isLeader = report.role().equals("leader");
+        boolean isDown = report.role().equals("down");
+        boolean isReplica = gateway.membership().isReplica(member.id());
+        var page = new LinkedHashMap<String, Object>();
+        page.put("name", member.id().name());
+        page.put("role", isLeader ? "leader" : isReplica ? "replica" : "quorum_standby");
+        page.put("state", isDown ? "stopped" : isLeader ? "running" : "streaming");
+        var security = config.security();
+        boolean isEncrypted = security.isHttpEncrypted() && security.certificate() != null;
+        var scheme = isEncrypted ? "https://" : "http://";
+        page.put("api_url", scheme + member.httpAddress() + "/patroni");
+        page.put("host", host(member.sqlAddress()));
+        page.put("port", port(member.sqlAddress()));
+        if (!isDown) {
+            page.put("timeline", report.term());
+        }
+        if (!isLeader) {
+            // Patroni's word for a lag that nobody knows.
+            page.put("lag", isDown ? "unknown" : Health.bytes(gateway, report.lag()));
+        }
+        return page;
+    }
+
+    static String json(Map<String, Object> page) {
+        return ConfigValueFactory.fromMap(page).render(ConfigRenderOptions.concise());
+    }
+
+    static String json(List<Object> page) {
+        return ConfigValueFactory.fromIterable(page).render(ConfigRenderOptions.concise());
+    }
+
+    private String scope() {
+        return HexFormat.of().toHexDigits(gateway.clusterId());
+    }
+
+    private static String host(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
+    }
+
+    private static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+}

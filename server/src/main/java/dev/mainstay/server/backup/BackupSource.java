@@ -1,0 +1,152 @@
+package dev.mainstay.server.backup;
+
+import dev.mainstay.statemachine.storage.RocksByteStore;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+
+/// Whatever file a cluster can begin with: what `mainstay backup` writes, and what `etcdctl
+/// snapshot save` gets from Mainstay or from etcd.
+///
+/// Each of these is checked whole; what fails names the file.
+public final class BackupSource {
+
+    private static final int CHECKSUM_BYTES = 32;
+
+    /// What files of etcd are multiples of, but for the checksum behind a snapshot.
+    private static final int SECTOR_BYTES = 512;
+
+    private BackupSource() {}
+
+    /// Reads all of `file`, and says in words what it holds.
+    public static String check(Path file) throws IOException {
+        if (isOwn(file)) {
+            return BackupFile.check(file).inWords();
+        }
+        try (var snapshot = open(file)) {
+            var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
+            return whole.isPresent()
+                    ? BackupFile.read(file, new Pieces(whole.get()), null).inWords()
+                    : inWords(EtcdState.lastRevision(snapshot));
+        } catch (IOException e) {
+            throw named(file, e);
+        }
+    }
+
+    /// Makes `directory` out of `file`: the state with which a new cluster begins. Says in words
+    /// what it holds.
+    public static String restore(Path file, Path directory) throws IOException {
+        if (isOwn(file)) {
+            return StateImage.restore(file, directory).inWords();
+        }
+        Files.createDirectories(directory);
+        try (var snapshot = open(file)) {
+            var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
+            if (whole.isPresent()) {
+                var header = BackupFile.read(file, new Pieces(whole.get()), directory);
+                return StateImage.begin(file, header, directory).inWords();
+            }
+            long micros = Files.getLastModifiedTime(file).to(TimeUnit.MICROSECONDS);
+            long revision;
+            try (var rows = RocksByteStore.open(directory, StateImage.SMALL)) {
+                revision = EtcdState.fill(rows, snapshot, micros);
+            }
+            var _ = StateImage.found(directory);
+            return inWords(revision);
+        } catch (IOException e) {
+            throw named(file, e);
+        }
+    }
+
+    private static IOException named(Path file, IOException e) {
+        var why = String.valueOf(e.getMessage());
+        return why.contains(file.toString())
+                ? e
+                : new IOException("%s cannot be used: %s".formatted(file, why), e);
+    }
+
+    private static String inWords(long revision) {
+        return "a snapshot of etcd, revision %d; its users and roles are not taken over"
+                .formatted(revision);
+    }
+
+    /// All but what bbolt has written: what is neither is then said to be no backup.
+    private static boolean isOwn(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new IOException("there is no backup " + file);
+        }
+        try (var in = Files.newInputStream(file)) {
+            return !BoltPage.isMeta(in.readNBytes(BoltPage.HEADER_BYTES + Integer.BYTES));
+        }
+    }
+
+    private static BoltReader open(Path file) throws IOException {
+        var snapshot = new BoltReader(file);
+        try {
+            long more = Files.size(file) - snapshot.bytes();
+            if (more == CHECKSUM_BYTES) {
+                requireChecksum(file, snapshot.bytes());
+            } else if (more % SECTOR_BYTES != 0) {
+                throw new IOException("its checksum is cut off");
+            }
+            return snapshot;
+        } catch (IOException e) {
+            snapshot.close();
+            throw e;
+        }
+    }
+
+    private static void requireChecksum(Path file, long bytes) throws IOException {
+        var digest = BackupFile.sha256();
+        try (var in = new BufferedInputStream(Files.newInputStream(file))) {
+            var buffer = new byte[1 << 18];
+            for (long left = bytes; left > 0; ) {
+                int count = in.read(buffer, 0, (int) Math.min(left, buffer.length));
+                if (count < 0) {
+                    throw new EOFException("it ends too early");
+                }
+                digest.update(buffer, 0, count);
+                left -= count;
+            }
+            if (!Arrays.equals(in.readAllBytes(), digest.digest())) {
+                throw new IOException("its checksum does not match");
+            }
+        }
+    }
+
+    /// What the entries of a bucket hold, one after the other.
+    private static final class Pieces extends InputStream {
+
+        private final BoltReader.Cursor entries;
+        private int at;
+
+        Pieces(BoltReader.Cursor entries) {
+            this.entries = entries;
+        }
+
+        @Override
+        public int read() throws IOException {
+            var one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            while (at == entries.value().length) {
+                if (!entries.next()) {
+                    return -1;
+                }
+                at = 0;
+            }
+            int count = Math.min(length, entries.value().length - at);
+            System.arraycopy(entries.value(), at, bytes, offset, count);
+            at += count;
+            return count;
+        }
+    }
+}

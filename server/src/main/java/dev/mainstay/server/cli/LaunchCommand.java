@@ -1,0 +1,62 @@
+package dev.mainstay.server.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The command that runs a node's process.
+///
+/// @param words everything before the node's own arguments
+record LaunchCommand(List<String> words) {
+
+    LaunchCommand {
+        words = List.copyOf(words);
+    }
+
+    /// The Java of this process, with the options of the file `bin/jvm.options`, then those of
+    /// `MAINSTAY_JAVA_OPTS`, which therefore win.
+    static LaunchCommand ofThisProcess() throws CommandFailure {
+        var home = System.getProperty("mainstay.home");
+        if (home == null) {
+            throw new CommandFailure("start it as bin/mainstay");
+        }
+        var words = new ArrayList<String>();
+        // A session of its own: neither the terminal's hang-up nor its Ctrl-C reaches the node. It
+        // replaces itself by the command, so the process id stays.
+        if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
+            words.add("/usr/bin/setsid");
+        }
+        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.add("@" + Path.of(home, "bin", "jvm.options"));
+        var built = Path.of(home, "server", "target", "mainstay.aot").toString();
+        var cache = Path.of(System.getProperty("mainstay.cache", built));
+        if (Files.exists(cache)) {
+            words.add("-XX:AOTCache=" + cache);
+        }
+        words.addAll(extraOptions());
+        words.add("-cp");
+        words.add(System.getProperty("java.class.path"));
+        words.add("dev.mainstay.server.Main");
+        return new LaunchCommand(words);
+    }
+
+    private static List<String> extraOptions() {
+        var options = System.getenv("MAINSTAY_JAVA_OPTS");
+        return options == null || options.isBlank()
+                ? List.of()
+                : List.of(options.strip().split("\\s+", -1));
+    }
+
+    /// Starts the process; it outlives this one. What it prints is added to the journal.
+    Process run(Path journal, String... arguments) throws IOException {
+        var command = new ArrayList<>(words);
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(journal.toFile()))
+                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                .start();
+    }
+}

@@ -1,0 +1,464 @@
+package dev.mainstay.server.cli;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.config.BadConfig;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster of processes on this machine, and what can be done with it.
+final class LocalCluster {
+
+    private static final Duration READY = Duration.ofSeconds(60);
+    private static final Duration STOP = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(25);
+
+    private final ClusterFolder folder;
+    private final NodeStarter starter;
+    private final LaunchCommand launch;
+
+    LocalCluster(ClusterFolder folder, NodeStarter starter, LaunchCommand launch) {
+        this.folder = folder;
+        this.starter = starter;
+        this.launch = launch;
+    }
+
+    /// What `cluster start` was asked for; null = not said.
+    ///
+    /// @param backup what a new cluster begins with
+    record Wish(
+            @Nullable Integer nodes,
+            @Nullable Integer basePort,
+            Map<String, String> settings,
+            @Nullable Path backup) {
+        Wish {
+            settings = Map.copyOf(settings);
+        }
+    }
+
+    /// Makes the cluster if there is none, starts the nodes that do not run, and returns when there
+    /// is a leader and every node has answered or died.
+    int start(Wish wish)
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+        long begin = System.nanoTime();
+        if (!folder.isFree()) {
+            folder.read();
+        }
+        try (var _ = DirectoryLock.take(folder.path())) {
+            if (folder.isFree()) {
+                new NewCluster(folder, starter, wish).write(wish.backup());
+            } else if (wish.backup() != null) {
+                throw new CommandFailure(
+                        folder.path() + " holds a cluster: a backup needs a new folder");
+            } else {
+                change(wish);
+            }
+            var started = idle();
+            // A large backup takes longer than nodes may.
+            long deadline = System.nanoTime() + READY.toNanos();
+            for (var node : started) {
+                node.start();
+            }
+            return await(started, begin, deadline);
+        }
+    }
+
+    /// The nodes to start. One that the group has removed would only say so and end.
+    private List<ClusterNode> idle() throws CommandFailure, BadConfig, IOException {
+        var idle = new ArrayList<ClusterNode>();
+        var nodes = nodes();
+        for (int k = 0; k < nodes.size(); k++) {
+            var node = nodes.get(k);
+            if (node.isRunning()) {
+                continue;
+            }
+            if (isRemoved(node)) {
+                say(
+                        "%s was removed from the group and stays down; a new member in its place: cluster replace %d"
+                                .formatted(node.name(), k));
+                continue;
+            }
+            PortCheck.check(node.config());
+            idle.add(node);
+        }
+        return idle;
+    }
+
+    private List<ClusterNode> participants() throws CommandFailure, BadConfig {
+        return nodes().stream().filter(node -> !isRemoved(node)).toList();
+    }
+
+    private boolean isRemoved(ClusterNode node) {
+        return starter.isRemoved(node.config().directory());
+    }
+
+    private void change(Wish wish) throws CommandFailure, BadConfig, IOException {
+        var description = folder.read();
+        if (wish.nodes() != null && wish.nodes() != description.nodes()) {
+            throw new CommandFailure(
+                    "%s holds a cluster of %d nodes".formatted(folder.path(), description.nodes()));
+        }
+        if (wish.basePort() != null && wish.basePort() != description.basePort()) {
+            throw new CommandFailure(
+                    "the cluster in %s has base port %d, which is part of its members' addresses"
+                            .formatted(folder.path(), description.basePort()));
+        }
+        if (!wish.settings().isEmpty()) {
+            var changed = description.with(wish.settings());
+            checkChange(description, changed);
+            folder.configure(changed);
+            folder.write(changed);
+            sayWhoRunsOn();
+        }
+    }
+
+    /// Before anything is written: with a bad file no command could read the cluster any more. And
+    /// the members know each other by their addresses.
+    private void checkChange(ClusterFolder.Description before, ClusterFolder.Description after)
+            throws CommandFailure, BadConfig {
+        for (int k = 0; k < after.nodes(); k++) {
+            var now = folder.nodeConfig(after, k).advertise();
+            var was = advertised(before, k);
+            if (was != null && !now.equals(was)) {
+                throw new CommandFailure(
+                        "the address of node %d cannot be changed: the others know it as %s:%d"
+                                .formatted(k, was.host(), was.grpcPort()));
+            }
+        }
+    }
+
+    /// Null if that configuration is not valid any more: the change may be what mends it.
+    private NodeConfig.@Nullable Advertise advertised(
+            ClusterFolder.Description description, int k) {
+        try {
+            return folder.nodeConfig(description, k).advertise();
+        } catch (BadConfig e) {
+            return null;
+        }
+    }
+
+    /// A node reads its settings when it starts.
+    private void sayWhoRunsOn() throws CommandFailure, BadConfig, IOException {
+        var nodes = nodes();
+        for (int k = 0; k < nodes.size(); k++) {
+            if (nodes.get(k).isRunning()) {
+                say(
+                        "%s keeps its old settings until: cluster restart %d"
+                                .formatted(nodes.get(k).name(), k));
+            }
+        }
+    }
+
+    /// Waits for the nodes just started. Some may die: as long as the others have a leader the
+    /// cluster is up, but the exit code says that it is not whole.
+    private int await(List<ClusterNode> started, long begin, long deadline)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        var waiting = new ArrayList<>(started);
+        var dead = new ArrayList<ClusterNode>();
+        var leader = "";
+        while (!waiting.isEmpty() || leader.isEmpty()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new CommandFailure(
+                        "%s after %d s; see the journals in %s"
+                                .formatted(
+                                        leader.isEmpty()
+                                                ? "no leader"
+                                                : waiting.getFirst().name() + " is not ready",
+                                        READY.toSeconds(),
+                                        folder.path()));
+            }
+            leader = leader();
+            for (var node : List.copyOf(waiting)) {
+                if (!node.isRunning()) {
+                    say(node.name() + " halted: " + node.lastLine());
+                    dead.add(node);
+                    waiting.remove(node);
+                } else if (!leader.isEmpty()
+                        && node.ask().filter(NodeReport::isReady).isPresent()) {
+                    waiting.remove(node);
+                }
+            }
+            refuseWithoutMajority(started, dead);
+            Thread.sleep(POLL);
+        }
+        announce(leader, begin);
+        return dead.isEmpty() ? 0 : 1;
+    }
+
+    private void refuseWithoutMajority(List<ClusterNode> started, List<ClusterNode> dead)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        var nodes = participants();
+        int running = 0;
+        for (var node : nodes) {
+            running += node.isRunning() ? 1 : 0;
+        }
+        if (!dead.isEmpty() && running <= nodes.size() / 2) {
+            started.removeAll(dead);
+            stop(started);
+            throw new CommandFailure("the cluster cannot start. " + LocalRecovery.WAY_OUT);
+        }
+    }
+
+    /// Name of the node that leads and serves, or "".
+    private String leader() throws CommandFailure, BadConfig, IOException {
+        for (var node : nodes()) {
+            if (node.state() == OsProcess.State.RUNNING) {
+                var report = node.ask();
+                if (report.isPresent()
+                        && report.get().role().equals("leader")
+                        && report.get().isReady()) {
+                    return node.name();
+                }
+            }
+        }
+        return "";
+    }
+
+    private void announce(String leader, long begin) throws CommandFailure, BadConfig {
+        var nodes = participants();
+        var endpoints = String.join(",", nodes.stream().map(ClusterNode::grpcAddress).toList());
+        say(
+                "cluster of %d ready after %.1f s, leader %s, data in %s"
+                        .formatted(
+                                nodes.size(),
+                                (System.nanoTime() - begin) / 1e9,
+                                leader,
+                                folder.path()));
+        var sql = String.join(",", nodes.stream().map(LocalCluster::sqlAddress).toList());
+        say("SQL       psql 'postgresql://postgres@" + sql + "/?target_session_attrs=read-write'");
+        say("keys      etcdctl --endpoints=" + endpoints + " put hello world");
+        say("watch     bin/mainstay status --endpoints " + endpoints);
+        say("health    http://" + httpAddress(nodes.getFirst()) + "/cluster");
+        for (var node : nodes) {
+            if (node.ask().filter(NodeReport::isDiskFull).isPresent()) {
+                say(NodeReport.nearlyFull(node.name()));
+            }
+        }
+    }
+
+    private static String sqlAddress(ClusterNode node) {
+        var at = node.config().advertise();
+        return MemberAddresses.join(at.host(), at.sqlPort());
+    }
+
+    private static String httpAddress(ClusterNode node) {
+        var at = node.config().advertise();
+        return MemberAddresses.join(at.host(), at.httpPort());
+    }
+
+    int status() throws CommandFailure, BadConfig, IOException {
+        return new NodeTable(nodes()).print();
+    }
+
+    int stop() throws CommandFailure, BadConfig, IOException, InterruptedException {
+        return stop(nodes());
+    }
+
+    /// SIGTERM to all, then patience, then SIGKILL.
+    int stop(List<ClusterNode> nodes) throws CommandFailure, IOException, InterruptedException {
+        for (var node : nodes) {
+            var process = node.process();
+            if (process.isPresent()) {
+                process.get().signal("TERM");
+                // A paused process only hears it once it runs again.
+                process.get().signal("CONT");
+            }
+        }
+        long deadline = System.nanoTime() + STOP.toNanos();
+        for (var node : nodes) {
+            while (node.isRunning() && System.nanoTime() - deadline < 0) {
+                Thread.sleep(POLL);
+            }
+            if (node.isRunning()) {
+                say(node.name() + " did not stop in " + STOP.toSeconds() + " s: killed");
+            }
+            kill(node);
+        }
+        return 0;
+    }
+
+    int kill(ClusterNode node) throws CommandFailure, IOException, InterruptedException {
+        var process = node.process();
+        if (process.isPresent()) {
+            process.get().signal("KILL");
+        }
+        while (node.isRunning()) {
+            Thread.sleep(POLL);
+        }
+        node.forget();
+        return 0;
+    }
+
+    int restart(ClusterNode node)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        long begin = System.nanoTime();
+        stop(List.of(node));
+        PortCheck.check(node.config());
+        node.start();
+        awaitAnswer(node, begin);
+        say("%s runs after %.1f s".formatted(node.name(), (System.nanoTime() - begin) / 1e9));
+        return 0;
+    }
+
+    static NodeReport awaitAnswer(ClusterNode node, long begin)
+            throws CommandFailure, IOException, InterruptedException {
+        while (System.nanoTime() - begin < READY.toNanos()) {
+            if (!node.isRunning()) {
+                throw new CommandFailure(node.name() + " halted: " + node.lastLine());
+            }
+            var report = node.ask();
+            if (report.isPresent()) {
+                return report.get();
+            }
+            Thread.sleep(POLL);
+        }
+        throw new CommandFailure(
+                node.name() + " does not answer after " + READY.toSeconds() + " s");
+    }
+
+    /// Brings the node back as a new member with an empty disk. Its old member is removed before
+    /// anything is erased: should the others be unable to do that, nothing is lost, and the command
+    /// can be given again at any point.
+    int replace(ClusterNode node)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        long begin = System.nanoTime();
+        try (var _ = DirectoryLock.take(folder.path())) {
+            requireMajorityWithout(node);
+            stop(List.of(node));
+            try (var remote = awaitLeader(node).admin()) {
+                remote.remove(node.name());
+                var self = beginAnew(node, remote);
+                say(
+                        "%s is back as member %s after %.1f s"
+                                .formatted(
+                                        node.name(), self.id(), (System.nanoTime() - begin) / 1e9));
+            }
+        }
+        return 0;
+    }
+
+    /// Erases the node, which does not run, and has it join the cluster behind `remote`.
+    Member beginAnew(ClusterNode node, RemoteAdmin remote)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        node.erase();
+        PrivateFiles.createFolder(node.config().directory());
+        var self = MemberAddresses.newMember(node.config());
+        starter.permit(
+                node.config().directory(),
+                new BootstrapOptions(folder.read().group(), self.id(), List.of()));
+        PortCheck.check(node.config());
+        node.start();
+        awaitAnswer(node, System.nanoTime());
+        say(node.name() + " runs, and is a member once it has the others' data");
+        remote.add(self, () -> requireRunning(node));
+        return self;
+    }
+
+    int recover(ClusterNode node, boolean isAgreed)
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+        try (var _ = DirectoryLock.take(folder.path())) {
+            return new LocalRecovery(this, folder, starter).recover(node, nodes(), isAgreed);
+        }
+    }
+
+    private static boolean requireRunning(ClusterNode node) throws CommandFailure {
+        try {
+            if (node.isRunning()) {
+                return true;
+            }
+            throw new CommandFailure(node.name() + " halted: " + node.lastLine());
+        } catch (IOException e) {
+            throw new CommandFailure(node.name() + " cannot be looked at: " + e.getMessage());
+        }
+    }
+
+    private void requireMajorityWithout(ClusterNode node)
+            throws CommandFailure, BadConfig, IOException {
+        var running = new ArrayList<ClusterNode>();
+        for (var other : nodes()) {
+            if (!other.name().equals(node.name()) && other.state() == OsProcess.State.RUNNING) {
+                running.add(other);
+            }
+        }
+        var names = running.stream().map(ClusterNode::name).collect(Collectors.toSet());
+        requireMajority(node.name(), members(running), names);
+    }
+
+    /// Else the cluster would stop serving, and could not remove the member either. A node that
+    /// runs without taking part, as a replacement that was cut off leaves it, does not count.
+    static void requireMajority(String without, Set<String> members, Set<String> running)
+            throws CommandFailure {
+        long count = running.stream().filter(members::contains).count();
+        if (count * 2 <= members.size()) {
+            throw new CommandFailure(
+                    "cannot replace %s now: without it %d of %d members run, which is no majority"
+                            .formatted(without, count, members.size()));
+        }
+    }
+
+    /// Names of those that take part, as the first that answers knows them; all nodes of the
+    /// folder, also those that were removed for good, when none answers.
+    private Set<String> members(List<ClusterNode> asked) throws CommandFailure, BadConfig {
+        for (var node : asked) {
+            try (var remote = node.admin()) {
+                var names = remote.names();
+                if (!names.isEmpty()) {
+                    return names;
+                }
+                // It has not been taken in yet, and knows nobody.
+            } catch (CommandFailure e) {
+                // The next one may answer.
+            }
+        }
+        return nodes().stream().map(ClusterNode::name).collect(Collectors.toSet());
+    }
+
+    /// The others may need an election first, when the node was their leader.
+    private ClusterNode awaitLeader(ClusterNode except)
+            throws CommandFailure, BadConfig, IOException, InterruptedException {
+        long begin = System.nanoTime();
+        while (System.nanoTime() - begin < STOP.toNanos()) {
+            var leader = leader();
+            for (var node : nodes()) {
+                if (node.name().equals(leader) && !leader.equals(except.name())) {
+                    return node;
+                }
+            }
+            Thread.sleep(POLL);
+        }
+        throw new CommandFailure("the other nodes have no leader: start them first");
+    }
+
+    int destroy() throws CommandFailure, BadConfig, IOException, InterruptedException {
+        folder.read();
+        for (var node : nodes()) {
+            kill(node);
+        }
+        folder.delete();
+        return 0;
+    }
+
+    ClusterNode node(int number) throws CommandFailure, BadConfig {
+        var nodes = nodes();
+        if (number < 0 || number >= nodes.size()) {
+            throw new CommandFailure("there is no node " + number + ": 0 to " + (nodes.size() - 1));
+        }
+        return nodes.get(number);
+    }
+
+    private List<ClusterNode> nodes() throws CommandFailure, BadConfig {
+        return folder.nodes(launch);
+    }
+
+    private static void say(String line) {
+        Cli.print(line);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.mainstay.server.cli;
+
+import dev.mainstay.server.config.BadConfig;
+import java.io.IOException;
+import java.util.List;
+
+/// Brings back a local cluster of which only one node's data are left.
+final class LocalRecovery {
+
+    static final String WAY_OUT =
+            "No majority of the nodes runs, so nothing can be written. To start the others: cluster"
+                + " start. If their data are lost for good: cluster recover N, with the node that"
+                + " has the newest data.";
+
+    private final LocalCluster cluster;
+    private final ClusterFolder folder;
+    private final NodeStarter starter;
+
+    LocalRecovery(LocalCluster cluster, ClusterFolder folder, NodeStarter starter) {
+        this.cluster = cluster;
+        this.folder = folder;
+        this.starter = starter;
+    }
+
+    /// The others are erased only once the new cluster runs. Given again after it was cut off, the
+    /// command for any of them is: cluster replace.
+    int recover(ClusterNode survivor, List<ClusterNode> nodes, boolean isAgreed)
+            throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
+        cluster.stop(nodes);
+        var before = folder.read();
+        var after =
+                new ClusterFolder.Description(
+                        MemberAddresses.newNumber(),
+                        before.nodes(),
+                        before.basePort(),
+                        before.settings());
+        if (!RecoverCommand.recover(starter, survivor.config(), after.group(), isAgreed)) {
+            Cli.print("The nodes are stopped now: cluster start");
+            return 1;
+        }
+        folder.configure(after);
+        folder.write(after);
+        PortCheck.check(survivor.config());
+        survivor.start();
+        var _ = LocalCluster.awaitAnswer(survivor, System.nanoTime());
+        Cli.print(survivor.name() + " serves, alone so far");
+        try (var remote = survivor.admin()) {
+            for (var node : nodes) {
+                if (!node.name().equals(survivor.name())) {
+                    var self = cluster.beginAnew(node, remote);
+                    Cli.print("%s is member %s".formatted(node.name(), self.id()));
+                }
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,54 @@
+package dev.mainstay.server.cli;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.config.NodeConfig;
+import java.security.SecureRandom;
+
+/// Makes members out of configurations, and the numbers that are never used twice.
+public final class MemberAddresses {
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private MemberAddresses() {}
+
+    static long newNumber() {
+        long number = RANDOM.nextLong();
+        return number == 0 ? newNumber() : number;
+    }
+
+    static Member newMember(NodeConfig config) {
+        return member(new MemberId(config.name(), newNumber()), config);
+    }
+
+    public static Member member(MemberId id, NodeConfig config) {
+        var at = config.advertise();
+        return new Member(
+                id,
+                join(at.host(), at.sqlPort()),
+                join(at.host(), at.grpcPort()),
+                join(at.host(), at.raftPort()),
+                join(at.host(), at.httpPort()));
+    }
+
+    static String join(String host, int port) {
+        return host.contains(":") ? "[" + host + "]:" + port : host + ":" + port;
+    }
+
+    /// Whether `address`, a host and a port, leads to the host itself by its looks.
+    static boolean isLoopback(String address) {
+        return address.startsWith("127.")
+                || address.startsWith("localhost:")
+                || address.startsWith("[::1]:");
+    }
+
+    /// `host:port` of what users of etcd write as a URL.
+    static String endpoint(String text) throws CommandFailure {
+        var address = text.replaceFirst("^https?://", "").replaceFirst("/$", "");
+        if (!address.matches("[^/\\s]+:[0-9]{1,5}")
+                || Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)) > 65_535) {
+            throw new CommandFailure("not host:port: " + text);
+        }
+        return address;
+    }
+}

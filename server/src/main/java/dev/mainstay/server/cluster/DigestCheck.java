@@ -1,0 +1,195 @@
+package dev.mainstay.server.cluster;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.service.Cluster.Replica;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.feed.Feed;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Proves that all members hold the same. Each keeps the digests of its last states. Whoever asks
+/// writes a position into the log, and every member that has passed it writes what it held there,
+/// all in replicated settings; so everybody can compare, and what most hold is right.
+public final class DigestCheck implements Feed.Listener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DigestCheck.class);
+    private static final String QUESTION = "digest";
+    private static final String ANSWER = "digest.";
+    private static final String UNKNOWN = "unknown";
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long LOOK_MILLIS = 20;
+    private static final int KEPT = 1 << 14;
+
+    private final Gateway gateway;
+    private final Runnable deviated;
+
+    /// The last states, by log index modulo their number. Guarded by `lock`.
+    private final long[] indexes = new long[KEPT];
+
+    private final long[] digests = new long[KEPT];
+    private final Object lock = new Object();
+    private long newest;
+
+    // Upkeep's thread only.
+    private long answered;
+    private long askedNanos = System.nanoTime();
+    private long askedRevision;
+
+    /// Up to where this member's state is known to have been wrong: the log may be applied again
+    /// from before, with questions that were asked then.
+    private long knownUpTo;
+
+    /// @param deviated what to do once this member is known to hold something else than the others
+    public DigestCheck(Gateway gateway, Runnable deviated) {
+        this.gateway = gateway;
+        this.deviated = deviated;
+        gateway.feed().subscribe(this);
+    }
+
+    @Override
+    public void published(long newestRevision) {
+        var digest = gateway.store().digest();
+        if (digest.index() < 0) {
+            return; // a new member, before its first entry
+        }
+        synchronized (lock) {
+            int place = (int) (digest.index() % KEPT);
+            indexes[place] = digest.index();
+            digests[place] = digest.state();
+            newest = digest.index();
+        }
+    }
+
+    private String at(long index) {
+        synchronized (lock) {
+            int place = (int) (index % KEPT);
+            return indexes[place] == index ? HexFormat.of().toHexDigits(digests[place]) : UNKNOWN;
+        }
+    }
+
+    /// To be called now and then, by one thread that may block on the disk: answers what was asked,
+    /// asks every minute in which something was written, and compares.
+    public void look() {
+        long question = question();
+        if (question != answered) {
+            answered = question;
+            put(name(gateway.standing().self()), question + " " + at(question));
+        }
+        if (gateway.standing().isLeader() && System.nanoTime() - askedNanos > EVERY_NANOS) {
+            askedNanos = System.nanoTime();
+            long revision = gateway.store().position().revision();
+            if (revision != askedRevision) {
+                askedRevision = revision;
+                put(QUESTION, String.valueOf(newest()));
+            }
+        }
+        var own = question <= knownUpTo ? null : ownAnswer(question);
+        if (Boolean.TRUE.equals(own)) {
+            gateway.setDeviant(false);
+        } else if (Boolean.FALSE.equals(own)) {
+            gateway.setDeviant(true);
+            knownUpTo = newest();
+            LOG.error(
+                    "what this member held at log index {} is not what the others held", question);
+            deviated.run();
+        }
+        if (gateway.isDeviant() && System.nanoTime() - askedNanos > AGAIN_NANOS) {
+            askedNanos = System.nanoTime();
+            put(QUESTION, String.valueOf(newest()));
+        }
+    }
+
+    /// Whether this member holds what the others hold; null if that is not known.
+    private @Nullable Boolean ownAnswer(long question) {
+        var self = gateway.standing().self().name();
+        return compare(question).stream()
+                .filter(replica -> replica.member().equals(self))
+                .findFirst()
+                .map(Replica::isSame)
+                .orElse(null);
+    }
+
+    private long newest() {
+        synchronized (lock) {
+            return newest;
+        }
+    }
+
+    private long question() {
+        var asked = read(QUESTION);
+        return asked == null ? 0 : Long.parseLong(asked);
+    }
+
+    private static String name(MemberId member) {
+        return ANSWER + HexFormat.of().toHexDigits(member.number());
+    }
+
+    /// What is known of one question.
+    private List<Replica> compare(long question) {
+        var answers = new HashMap<Member, String>();
+        var counts = new HashMap<String, Integer>();
+        var members = gateway.membership().members();
+        for (var member : members) {
+            var answer = read(name(member.id()));
+            if (answer != null && answer.startsWith(question + " ") && !answer.endsWith(UNKNOWN)) {
+                var digest = answer.substring(answer.indexOf(' ') + 1);
+                answers.put(member, digest);
+                counts.merge(digest, 1, Integer::sum);
+            }
+        }
+        var right =
+                counts.entrySet().stream()
+                        .filter(count -> count.getValue() > members.size() / 2)
+                        .map(Map.Entry::getKey)
+                        .findFirst()
+                        .orElse(null);
+        var replicas = new ArrayList<Replica>();
+        for (var member : members) {
+            var digest = answers.get(member);
+            var isSame = (digest == null || right == null) ? null : (Boolean) digest.equals(right);
+            replicas.add(new Replica(member.id().name(), question, digest, isSame));
+        }
+        return replicas;
+    }
+
+    /// Asks all members now, and waits until they have answered, or for `patience`.
+    public List<Replica> ask(Duration patience) throws InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
+        long question = newest();
+        put(QUESTION, String.valueOf(question));
+        while (true) {
+            var replicas = compare(question);
+            boolean isWhole = replicas.stream().allMatch(replica -> replica.digest() != null);
+            if (isWhole || System.nanoTime() - end > 0) {
+                return replicas;
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+    }
+
+    private @Nullable String read(String name) {
+        try (var view = gateway.store().openReadView()) {
+            byte @Nullable [] value = view.setting(name);
+            return value == null ? null : new String(value, StandardCharsets.US_ASCII);
+        }
+    }
+
+    private void put(String name, String value) {
+        var bytes = value.getBytes(StandardCharsets.US_ASCII);
+        var command = new PutSetting(gateway.newId(), gateway.since(), name, bytes, null);
+        gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, _ -> {});
+    }
+}

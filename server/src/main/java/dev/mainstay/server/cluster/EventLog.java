@@ -1,0 +1,289 @@
+package dev.mainstay.server.cluster;
+
+import dev.mainstay.consensus.LeadershipOffer;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberStatus;
+import dev.mainstay.consensus.Role;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.service.Cluster.Event;
+import dev.mainstay.sql.service.Cluster.Kind;
+import dev.mainstay.sql.service.Cluster.LeaderChange;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.Verdict;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What has happened to the cluster: written down by whoever leads, in replicated settings
+/// `event.<number>`, so that all nodes know it and no restart forgets it.
+///
+/// Each event has the state that it led to. Whoever leads compares the newest one with what is, and
+/// writes the difference; so nothing is lost with a leader, and nothing told twice.
+public final class EventLog {
+
+    private static final String PREFIX = "event.";
+    private static final int KEPT = 1_000;
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long EPOCH_MICROS = 946_684_800_000_000L;
+
+    private final Gateway gateway;
+    private final LongSupplier silentMillis;
+    private final Supplier<LeadershipOffer> offer;
+
+    // What [#sample] has seen; its thread only.
+    private final LeaderHistory succession = new LeaderHistory();
+    private long ledTerm;
+
+    /// The log index at which nothing was left to be written; [#look]'s thread only.
+    private long lookedAt = -1;
+
+    /// Whether an event is on its way. Volatile: ended by the event loop.
+    private volatile boolean isWriting;
+
+    /// A new leader's event whose number an older one took meanwhile. Set by the event loop.
+    private volatile @Nullable Event overtaken;
+
+    /// @param silentMillis how long a follower has heard nothing of its leader; -1 if it has none
+    /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
+    public EventLog(Gateway gateway, LongSupplier silentMillis, Supplier<LeadershipOffer> offer) {
+        this.gateway = gateway;
+        this.silentMillis = silentMillis;
+        this.offer = offer;
+    }
+
+    private static long now() {
+        return System.currentTimeMillis() * 1_000 - EPOCH_MICROS;
+    }
+
+    /// To be called many times a second, by one thread: looks who leads, and if this node has begun
+    /// to, writes that down. Does not block.
+    public void sample() {
+        var standing = gateway.standing();
+        long now = now();
+        if (standing.isLeader()) {
+            if (standing.term() == ledTerm) {
+                succession.follows(standing.self().name(), ledTerm, now, now);
+                writeOvertaken();
+            } else if (standing.isReady() && !isWriting) {
+                ledTerm = standing.term();
+                writeLeader(standing, now);
+            }
+            return;
+        }
+        long silent = silentMillis.getAsLong();
+        var leader = standing.leader();
+        if (silent >= 0 && leader != null) {
+            succession.follows(leader.name(), standing.term(), now - silent * 1_000, now);
+        } else if (standing.role() == Role.CANDIDATE) {
+            succession.stands(now);
+        }
+    }
+
+    private void writeOvertaken() {
+        var event = overtaken;
+        if (event != null && !isWriting) {
+            overtaken = null;
+            if (event.term() == ledTerm) {
+                writeLeader(event, Objects.requireNonNull(event.change()));
+            }
+        }
+    }
+
+    private void writeLeader(MemberStatus standing, long now) {
+        var newest = newest();
+        boolean isKnown =
+                newest != null
+                        && newest.event().kind() == Kind.LEADER
+                        && newest.event().term() == standing.term();
+        if (isKnown) {
+            return;
+        }
+        var self = standing.self().name();
+        long term = standing.term();
+        long lsn = gateway.store().position().lsn();
+        long served = newest == null ? 0 : newest.event().term();
+        var change = succession.leads(self, term, offer.get(), served, lsn, now);
+        var event = new Event(now, Kind.LEADER, self, term, change.reason(), change);
+        writeLeader(event, change);
+    }
+
+    private void writeLeader(Event event, LeaderChange change) {
+        var newest = newest();
+        var state =
+                newest == null
+                        ? new LoggedEvent(event, voters(), Map.of())
+                        : new LoggedEvent(event, newest.voters(), newest.settings());
+        var name = nextName();
+        write(
+                name,
+                state,
+                true,
+                isStored -> {
+                    if (isStored) {
+                        write(name, committed(state, change), false, _ -> {});
+                    } else {
+                        overtaken = event;
+                    }
+                });
+    }
+
+    private static LoggedEvent committed(LoggedEvent state, LeaderChange change) {
+        var event = state.event();
+        var known =
+                new LeaderChange(
+                        change.previous(),
+                        change.reason(),
+                        change.heardMicros(),
+                        change.detectedMicros(),
+                        now(),
+                        change.lsn());
+        return new LoggedEvent(
+                new Event(
+                        event.micros(),
+                        event.kind(),
+                        event.member(),
+                        event.term(),
+                        event.detail(),
+                        known),
+                state.voters(),
+                state.settings());
+    }
+
+    /// To be called now and then, by one thread that may block on the disk: writes down who has
+    /// joined or left, and what was set.
+    ///
+    /// @param settings the database's own, by name
+    public void look(Map<String, String> settings) {
+        var standing = gateway.standing();
+        long index = gateway.store().position().index();
+        if (index == lookedAt || isWriting) {
+            return;
+        }
+        var newest = newest();
+        if (!standing.isLeader() || !standing.isReady() || isWriting || newest == null) {
+            return;
+        }
+        var voters = gateway.membership().isChanging() ? newest.voters() : voters();
+        var change = difference(newest, voters, settings);
+        if (change == null) {
+            lookedAt = index;
+        } else {
+            write(nextName(), change, true, _ -> {});
+        }
+        forgetOldest();
+    }
+
+    private Map<String, String> voters() {
+        var voters = new TreeMap<String, String>();
+        for (Member member : gateway.membership().members()) {
+            voters.put(member.id().toString(), member.id().name());
+        }
+        return voters;
+    }
+
+    /// One step from what was written last to what is; null if they are the same.
+    private @Nullable LoggedEvent difference(
+            LoggedEvent last, Map<String, String> voters, Map<String, String> settings) {
+        for (var voter : voters.entrySet()) {
+            if (!last.voters().containsKey(voter.getKey())) {
+                var known = new TreeMap<>(last.voters());
+                known.put(voter.getKey(), voter.getValue());
+                return new LoggedEvent(
+                        event(Kind.JOINED, voter.getValue(), voter.getKey()),
+                        known,
+                        last.settings());
+            }
+        }
+        for (var voter : last.voters().entrySet()) {
+            if (!voters.containsKey(voter.getKey())) {
+                var known = new TreeMap<>(last.voters());
+                known.remove(voter.getKey());
+                return new LoggedEvent(
+                        event(Kind.LEFT, voter.getValue(), voter.getKey()), known, last.settings());
+            }
+        }
+        var changed = last.changed(settings);
+        return changed == null
+                ? null
+                : new LoggedEvent(event(Kind.SETTING, "", changed), last.voters(), settings);
+    }
+
+    private Event event(Kind kind, String member, String detail) {
+        return new Event(now(), kind, member, gateway.standing().term(), detail, null);
+    }
+
+    /// What has happened, oldest first. Any thread.
+    public List<Event> all() {
+        return all(gateway);
+    }
+
+    /// The same, for those who only read.
+    public static List<Event> all(Gateway gateway) {
+        try (var view = gateway.store().openReadView()) {
+            return view.settings(PREFIX).stream()
+                    .map(stored -> LoggedEvent.decode(stored.value()).event())
+                    .toList();
+        }
+    }
+
+    private @Nullable LoggedEvent newest() {
+        try (var view = gateway.store().openReadView()) {
+            var stored = view.settings(PREFIX);
+            return stored.isEmpty() ? null : LoggedEvent.decode(stored.getLast().value());
+        }
+    }
+
+    private String nextName() {
+        try (var view = gateway.store().openReadView()) {
+            var stored = view.settings(PREFIX);
+            long last =
+                    stored.isEmpty()
+                            ? 0
+                            : HexFormat.fromHexDigitsToLong(
+                                    stored.getLast().name().substring(PREFIX.length()));
+            return PREFIX + HexFormat.of().toHexDigits(last + 1);
+        }
+    }
+
+    private void forgetOldest() {
+        try (var view = gateway.store().openReadView()) {
+            var stored = view.settings(PREFIX);
+            if (stored.size() > KEPT) {
+                put(stored.getFirst().name(), null, null, _ -> {});
+            }
+        }
+    }
+
+    /// @param isNew whether nobody else may have written this one
+    /// @param decided hears whether it was stored, if that is known
+    private void write(String name, LoggedEvent state, boolean isNew, Consumer<Boolean> decided) {
+        isWriting = true;
+        put(
+                name,
+                state.encode(),
+                isNew ? new byte[0] : null,
+                outcome -> {
+                    isWriting = false;
+                    if (outcome instanceof Outcome.Applied(_, _, var result)) {
+                        decided.accept(result.verdict() instanceof Verdict.Done);
+                    }
+                });
+    }
+
+    private void put(
+            String name,
+            byte @Nullable [] value,
+            byte @Nullable [] expected,
+            Consumer<Outcome> done) {
+        var command = new PutSetting(gateway.newId(), gateway.since(), name, value, expected);
+        gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, done);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.mainstay.server.cluster;
+
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.service.Cluster.Rate;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
+import dev.mainstay.statemachine.mvcc.Position;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// How far a member is, as it tells others. It is asked the way its sessions are: an older build
+/// answers there with no rows. A newer one may say more at the end.
+///
+/// @param flushed the log index up to which it has on disk what it knows to be committed
+/// @param shown what its queries show: less than `applied` while they are paused
+/// @param stalenessMillis of what they show; -1 if nothing is proven
+record LocalProgress(
+        long committed,
+        long flushed,
+        Position applied,
+        Position shown,
+        long stalenessMillis,
+        boolean isCopying,
+        int format,
+        @Nullable Rate rate) {
+
+    private static final String QUESTION = "progress";
+    private static final int MARK = 'P';
+
+    static byte[] question() {
+        return QUESTION.getBytes(StandardCharsets.UTF_8);
+    }
+
+    static boolean isAskedFor(byte[] question) {
+        return Arrays.equals(question, question());
+    }
+
+    /// @param paused where its queries stay, if they do
+    static LocalProgress of(
+            Gateway gateway, @Nullable Position paused, boolean isCopying, Rate rate) {
+        var applied = gateway.store().position();
+        var standing = gateway.standing();
+        long committed = standing.committed().value();
+        return new LocalProgress(
+                committed,
+                Math.max(applied.index(), Math.min(standing.flushed().value(), committed)),
+                applied,
+                paused == null ? applied : paused,
+                paused == null ? gateway.stalenessMillis() : -1,
+                isCopying,
+                Feature.NEWEST_FORMAT,
+                rate);
+    }
+
+    byte[] encode() {
+        var out = new ByteSink(128).int8(MARK).int64(committed).int64(flushed);
+        for (var at : new Position[] {applied, shown}) {
+            out.int64(at.index()).int64(at.term()).int64(at.revision());
+            out.int64(at.lsn()).int64(at.micros());
+        }
+        out.int64(stalenessMillis).int8(isCopying ? 1 : 0).int32(format);
+        if (rate != null) {
+            out.int64(rate.now()).int64(rate.peak());
+        }
+        return out.toByteArray();
+    }
+
+    /// Null if the member has not answered, or does not know the question.
+    static @Nullable LocalProgress decode(byte @Nullable [] told) {
+        if (told == null || told.length == 0 || told[0] != MARK) {
+            return null;
+        }
+        var in = new ByteSource(told);
+        var _ = in.int8();
+        return new LocalProgress(
+                in.int64(),
+                in.int64(),
+                position(in),
+                position(in),
+                in.int64(),
+                in.flag(),
+                in.int32(),
+                in.remaining() == 0 ? null : new Rate(in.int64(), in.int64()));
+    }
+
+    private static Position position(ByteSource in) {
+        return new Position(in.int64(), in.int64(), in.int64(), in.int64(), in.int64());
+    }
+}

@@ -1,0 +1,111 @@
+package dev.mainstay.server.cluster;
+
+import dev.mainstay.sql.service.Cluster.Event;
+import dev.mainstay.sql.service.Cluster.Kind;
+import dev.mainstay.sql.service.Cluster.LeaderChange;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// An event with the state that it led to, so that the next leader finds out what has changed
+/// since. Stored as lines `name=value`, of which unknown ones are ignored.
+///
+/// @param voters by their full names; the value is what SQL calls them
+/// @param settings those that ALTER DATABASE and ALTER ROLE ALL have set
+record LoggedEvent(Event event, Map<String, String> voters, Map<String, String> settings) {
+
+    private static final String VOTER = "voter.";
+    private static final String SETTING = "setting.";
+
+    byte[] encode() {
+        var lines = new StringBuilder();
+        line(lines, "at", event.micros());
+        line(lines, "event", event.kind().label());
+        line(lines, "member", event.member());
+        line(lines, "term", event.term());
+        line(lines, "detail", event.detail());
+        var change = event.change();
+        if (change != null) {
+            line(lines, "previous", change.previous());
+            line(lines, "reason", change.reason());
+            line(lines, "heard", change.heardMicros());
+            line(lines, "detected", change.detectedMicros());
+            line(lines, "committed", change.committedMicros());
+            line(lines, "lsn", change.lsn());
+        }
+        voters.forEach((id, name) -> line(lines, VOTER + id, name));
+        settings.forEach((name, value) -> line(lines, SETTING + name, value));
+        return lines.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void line(StringBuilder to, String name, Object value) {
+        to.append(name).append('=').append(value.toString().replace('\n', ' ')).append('\n');
+    }
+
+    /// What is set otherwise now, in words; null if nothing is.
+    @Nullable String changed(Map<String, String> now) {
+        var words = new ArrayList<String>();
+        now.forEach((name, value) -> {
+            var before = settings.get(name);
+            if (!value.equals(before)) {
+                words.add(name + " = " + value + (before == null ? "" : " (was " + before + ")"));
+            }
+        });
+        settings.forEach((name, before) -> {
+            if (!now.containsKey(name)) {
+                words.add(name + " is reset (was " + before + ")");
+            }
+        });
+        return words.isEmpty() ? null : String.join(", ", words);
+    }
+
+    static LoggedEvent decode(byte[] stored) {
+        var lines = new HashMap<String, String>();
+        var voters = new TreeMap<String, String>();
+        var settings = new TreeMap<String, String>();
+        new String(stored, StandardCharsets.UTF_8)
+                .lines()
+                .forEach(line -> {
+                    int equals = line.indexOf('=');
+                    var name = line.substring(0, Math.max(0, equals));
+                    var value = line.substring(equals + 1);
+                    if (name.startsWith(VOTER)) {
+                        voters.put(name.substring(VOTER.length()), value);
+                    } else if (name.startsWith(SETTING)) {
+                        settings.put(name.substring(SETTING.length()), value);
+                    } else {
+                        lines.put(name, value);
+                    }
+                });
+        var event =
+                new Event(
+                        number(lines, "at"),
+                        Kind.valueOf(lines.getOrDefault("event", "OTHER").toUpperCase(Locale.ROOT)),
+                        lines.getOrDefault("member", ""),
+                        number(lines, "term"),
+                        lines.getOrDefault("detail", ""),
+                        change(lines));
+        return new LoggedEvent(event, voters, settings);
+    }
+
+    private static @Nullable LeaderChange change(Map<String, String> lines) {
+        var reason = lines.get("reason");
+        return reason == null
+                ? null
+                : new LeaderChange(
+                        lines.getOrDefault("previous", ""),
+                        reason,
+                        number(lines, "heard"),
+                        number(lines, "detected"),
+                        number(lines, "committed"),
+                        number(lines, "lsn"));
+    }
+
+    private static long number(Map<String, String> lines, String name) {
+        return Long.parseLong(lines.getOrDefault(name, "0"));
+    }
+}

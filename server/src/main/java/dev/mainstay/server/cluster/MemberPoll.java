@@ -1,0 +1,53 @@
+package dev.mainstay.server.cluster;
+
+import dev.mainstay.consensus.Member;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/// One question to all members at the same time.
+public final class MemberPoll {
+
+    static final byte[] NO_ANSWER = {};
+
+    private MemberPoll() {}
+
+    /// To one member, blocking. It ends by itself if there is no answer.
+    @FunctionalInterface
+    public interface Way {
+        byte[] ask(Member member, byte[] question);
+    }
+
+    /// Answers by the members' names, empty from those that do not answer in time.
+    static SortedMap<String, byte[]> ask(
+            List<Member> members, Way way, byte[] question, Duration patience)
+            throws InterruptedException {
+        var open = new HashMap<String, Future<byte[]>>();
+        for (var member : members) {
+            var answer = new FutureTask<>(() -> way.ask(member, question));
+            Thread.ofVirtual().name("sql-members").start(answer);
+            open.put(member.id().name(), answer);
+        }
+        long end = System.nanoTime() + patience.toNanos();
+        var answers = new TreeMap<String, byte[]>();
+        for (var asked : open.entrySet()) {
+            answers.put(asked.getKey(), await(asked.getValue(), end));
+        }
+        return answers;
+    }
+
+    private static byte[] await(Future<byte[]> answer, long end) throws InterruptedException {
+        try {
+            return answer.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            return NO_ANSWER;
+        }
+    }
+}

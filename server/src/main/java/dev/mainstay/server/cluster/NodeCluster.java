@@ -1,0 +1,437 @@
+package dev.mainstay.server.cluster;
+
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Members;
+import dev.mainstay.server.gateway.Members.MemberReport;
+import dev.mainstay.server.sql.commit.LostCommits;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.txn.ReplayControl;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The cluster as SQL shows it, by what the members say of themselves.
+public final class NodeCluster implements Cluster {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCluster.class);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(60);
+    private static final long EPOCH_MICROS = 946_684_800_000_000L;
+
+    private final Gateway gateway;
+
+    /// Set once, before anybody asks.
+    private volatile Supplier<List<SignOnRule>> rules = List::of;
+
+    /// The same.
+    private volatile MemberPoll.Way way = (_, _) -> MemberPoll.NO_ANSWER;
+
+    private final PositionHistory past = new PositionHistory();
+
+    private final ApplyRate throughput = new ApplyRate();
+
+    private final EventLog chronicle;
+
+    private final DigestCheck comparison;
+
+    private final LogStatistics vitals;
+
+    /// Volatile: set once, by the thread that starts the node.
+    private volatile Supplier<String> joinOptions = () -> "";
+
+    public NodeCluster(
+            Gateway gateway, EventLog chronicle, DigestCheck comparison, LogStatistics vitals) {
+        this.gateway = gateway;
+        this.vitals = vitals;
+        this.comparison = comparison;
+        this.chronicle = chronicle;
+    }
+
+    /// To be called now and then: the more often, the nearer is what [#nodes] says of those that
+    /// lag.
+    public void look() {
+        var store = gateway.store();
+        var now = store.position();
+        past.add(now);
+        throughput.add(System.nanoTime(), now.lsn(), store);
+    }
+
+    @Override
+    public Position position() {
+        var now = gateway.store().position();
+        return new Position(now.lsn(), now.term(), now.micros() - EPOCH_MICROS);
+    }
+
+    /// Whether this member has no vote.
+    public boolean isReplica() {
+        return gateway.membership().isReplica(gateway.standing().self());
+    }
+
+    /// By which users are let in.
+    public void showRules(Supplier<List<SignOnRule>> shown) {
+        rules = shown;
+    }
+
+    /// What follows the address in the command that starts a new member.
+    public void joinWith(Supplier<String> options) {
+        joinOptions = options;
+    }
+
+    /// By which way members' sessions are asked.
+    public void askBy(MemberPoll.Way asked) {
+        way = asked;
+    }
+
+    @Override
+    public SortedMap<String, byte[]> askSessions(byte[] question) {
+        return ask(gateway.membership().members(), question);
+    }
+
+    @Override
+    public byte[] askSessions(String member, byte[] question) {
+        return ask(List.of(member(member)), question).getOrDefault(member, MemberPoll.NO_ANSWER);
+    }
+
+    private SortedMap<String, byte[]> ask(List<Member> members, byte[] question) {
+        try {
+            return MemberPoll.ask(members, way, question, ASK_TIMEOUT);
+        } catch (InterruptedException _) {
+            throw stopped();
+        }
+    }
+
+    @Override
+    public List<SignOnRule> signOnRules() {
+        return rules.get();
+    }
+
+    @Override
+    public List<Node> nodes() {
+        look();
+        try {
+            var reports = gateway.members().ask(ASK_TIMEOUT);
+            var up =
+                    reports.stream()
+                            .filter(r -> r.applied() >= 0)
+                            .map(MemberReport::member)
+                            .toList();
+            var told = MemberPoll.ask(up, way, LocalProgress.question(), ASK_TIMEOUT);
+            look();
+            return reports.stream()
+                    .map(r -> node(r, LocalProgress.decode(told.get(r.member().id().name()))))
+                    .toList();
+        } catch (InterruptedException e) {
+            throw stopped();
+        }
+    }
+
+    private Node node(MemberReport report, @Nullable LocalProgress told) {
+        var member = report.member();
+        long shown = told == null ? report.applied() : told.shown().index();
+        var rounded = shown < 0 ? null : past.lsn(shown);
+        return new Node(
+                member.id().name(),
+                report.role(),
+                report.term(),
+                told == null ? rounded : (Long) told.shown().lsn(),
+                shown < 0 ? null : lagMicros(shown),
+                report.lag(),
+                report.version(),
+                new Addresses(
+                        member.sqlAddress(),
+                        member.grpcAddress(),
+                        member.raftAddress(),
+                        member.httpAddress()),
+                !gateway.membership().isReplica(member.id()),
+                sender(member.id()),
+                told == null ? null : intake(told));
+    }
+
+    private @Nullable Long lagMicros(long index) {
+        var since = past.missingSince(index);
+        return since == null
+                ? null
+                : (Long) Math.max(0, System.currentTimeMillis() * 1_000 - since);
+    }
+
+    private Intake intake(LocalProgress told) {
+        var applied = told.applied();
+        var flushed = past.lsn(told.flushed());
+        return new Intake(
+                Math.max(applied.lsn(), flushed == null ? 0 : flushed),
+                lagMicros(told.flushed()),
+                told.stalenessMillis(),
+                told.isCopying(),
+                told.format(),
+                new Applied(
+                        applied.index() + 1,
+                        applied.revision(),
+                        applied.lsn(),
+                        Math.max(0, told.committed() - applied.index()),
+                        applied.micros() - EPOCH_MICROS),
+                told.rate());
+    }
+
+    /// What this member answers to those of [#askBy].
+    ///
+    /// @param isCopying whether it fetches the leader's state
+    /// @param sessions answers what is asked of them
+    public UnaryOperator<byte[]> answers(
+            ReplayControl replay, BooleanSupplier isCopying, UnaryOperator<byte[]> sessions) {
+        return question ->
+                LocalProgress.isAskedFor(question)
+                        ? LocalProgress.of(
+                                        gateway,
+                                        replay.position(),
+                                        isCopying.getAsBoolean(),
+                                        throughput.rate())
+                                .encode()
+                        : sessions.apply(question);
+    }
+
+    /// The newest format that a member's running build reads; 0 if the member does not answer.
+    public int runningFormat(Member member) {
+        var told = ask(List.of(member), LocalProgress.question()).get(member.id().name());
+        var progress = LocalProgress.decode(told);
+        return progress == null ? 0 : progress.format();
+    }
+
+    @Override
+    public int format() {
+        return new FormatGate(gateway).inUse();
+    }
+
+    @Override
+    public @Nullable String leaderAddress() {
+        var leader = gateway.standing().leader();
+        return leader == null
+                ? null
+                : gateway.membership().find(leader).map(Member::sqlAddress).orElse(null);
+    }
+
+    private @Nullable Sender sender(MemberId member) {
+        var feeder = gateway.members().feeder(member);
+        return feeder == null
+                ? null
+                : new Sender(feeder.thread(), feeder.startMillis() * 1_000 - EPOCH_MICROS);
+    }
+
+    @Override
+    public long stalenessMillis() {
+        return gateway.stalenessMillis();
+    }
+
+    @Override
+    public String announce(String address, boolean isReplica) {
+        checkAddress(address, null);
+        change(members -> members.announce(List.of("http://" + address), isReplica));
+        return gateway.membership()
+                        .find(gateway.standing().self())
+                        .map(Member::grpcAddress)
+                        .orElse("HOST:PORT")
+                + joinOptions.get();
+    }
+
+    /// In this order: a machine that comes back with an empty disk has its address again.
+    @Override
+    public String replace(String name, @Nullable String address) {
+        var old = member(name);
+        if (name.equals(self())) {
+            // It would end before it has announced the new one.
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "member \"" + name + "\" cannot replace itself")
+                    .withHint("Connect to another member.");
+        }
+        var next = address == null ? old.raftAddress() : address;
+        checkAddress(next, old);
+        boolean isReplica = gateway.membership().isReplica(old.id());
+        remove(name);
+        return announce(next, isReplica);
+    }
+
+    /// @param leaving whose address will be free
+    private void checkAddress(String address, @Nullable Member leaving) {
+        try {
+            var host = new URI("http://" + address);
+            if (host.getHost() == null || host.getPort() <= 0 || !host.getPath().isEmpty()) {
+                throw new URISyntaxException(address, "a host and a port are wanted");
+            }
+        } catch (URISyntaxException e) {
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "invalid address of a member: \"" + address + "\"")
+                    .withHint("It is HOST:PORT, the port being that for Raft.");
+        }
+        boolean isKnown =
+                gateway.members().list().stream()
+                        .filter(known -> leaving == null || known.number() != leaving.id().number())
+                        .anyMatch(known -> known.peerUrls().contains("http://" + address));
+        if (isKnown) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_OBJECT, "a member has the address " + address + " already");
+        }
+    }
+
+    @Override
+    public List<String> announced() {
+        return gateway.members().list().stream()
+                .filter(view -> view.member() == null)
+                .map(NodeCluster::address)
+                .toList();
+    }
+
+    private static String address(Members.MemberView announced) {
+        return String.join(",", announced.peerUrls()).replace("http://", "");
+    }
+
+    @Override
+    public void remove(String name) {
+        for (var view : gateway.members().list()) {
+            if (view.member() == null && address(view).equals(name)) {
+                change(members -> members.remove(view.number(), CHANGE_TIMEOUT));
+                return;
+            }
+        }
+        change(members -> members.change(null, member(name).id(), CHANGE_TIMEOUT));
+    }
+
+    @Override
+    public void promote(String name) {
+        change(members -> members.promote(member(name).id().number(), CHANGE_TIMEOUT));
+    }
+
+    private interface Change {
+        void make(Members members) throws LogOperationException, InterruptedException;
+    }
+
+    private void change(Change change) {
+        try {
+            change.make(gateway.members());
+        } catch (LogOperationException e) {
+            throw failed(e, "the members were not changed");
+        } catch (InterruptedException e) {
+            throw stopped();
+        }
+    }
+
+    @Override
+    public List<Replica> verify(Duration patience) {
+        try {
+            return comparison.ask(patience);
+        } catch (InterruptedException e) {
+            throw stopped();
+        }
+    }
+
+    @Override
+    public List<Step> commitSteps() {
+        return vitals.commitSteps(gateway.applyTimes());
+    }
+
+    @Override
+    public List<LogFile> logFiles() {
+        return vitals.logFiles();
+    }
+
+    @Override
+    public List<Event> events() {
+        return chronicle.all();
+    }
+
+    @Override
+    public List<LostCommit> lostCommits() {
+        return LostCommits.all(gateway);
+    }
+
+    @Override
+    public long id() {
+        return gateway.clusterId();
+    }
+
+    @Override
+    public String self() {
+        return gateway.standing().self().name();
+    }
+
+    @Override
+    public @Nullable String switchOver(@Nullable String target, Duration patience) {
+        return handOver(heir(target), patience);
+    }
+
+    @Override
+    public void beginSwitchOver(@Nullable String target, Duration patience) {
+        var heir = heir(target);
+        Thread.ofVirtual()
+                .name("switchover")
+                .start(() -> {
+                    try {
+                        var _ = handOver(heir, patience);
+                    } catch (SqlException e) {
+                        LOG.warn("{}: {}", e.getMessage(), e.fields().detail());
+                    }
+                });
+    }
+
+    private @Nullable MemberId heir(@Nullable String target) {
+        var heir = target == null ? null : member(target).id();
+        if (heir != null && gateway.membership().isReplica(heir)) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "member \"" + heir.name() + "\" cannot lead: it has no vote")
+                    .withHint("SELECT ha.promote_member('" + heir.name() + "') gives it one.");
+        }
+        return heir;
+    }
+
+    private @Nullable String handOver(@Nullable MemberId heir, Duration patience) {
+        try {
+            var leader =
+                    new Switchover(gateway::standing, gateway.members()::transferLeadership)
+                            .run(heir, patience);
+            return leader == null ? null : leader.name();
+        } catch (LogOperationException e) {
+            throw failed(e, "the leadership was not handed over");
+        } catch (InterruptedException e) {
+            throw stopped();
+        }
+    }
+
+    private Member member(String name) {
+        return gateway.membership().members().stream()
+                .filter(known -> known.id().name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new SqlException(
+                                SqlState.UNDEFINED_OBJECT,
+                                "member \"" + name + "\" does not exist"));
+    }
+
+    private static SqlException failed(LogOperationException e, String what) {
+        var state =
+                e.kind() == LogOperationException.Kind.NOT_LEADER
+                        ? SqlState.CANNOT_CONNECT_NOW
+                        : SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE;
+        return new SqlException(state, what).withDetail(String.valueOf(e.getMessage()));
+    }
+
+    private static SqlException stopped() {
+        Thread.currentThread().interrupt();
+        return new SqlException(
+                SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+    }
+}

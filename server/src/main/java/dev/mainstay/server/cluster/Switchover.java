@@ -1,0 +1,71 @@
+package dev.mainstay.server.cluster;
+
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.consensus.LogOperationException.Kind;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Gives the leadership to another member, and asks again where that fails on the way: a leader may
+/// have given up before the one that it chose was elected, and then anybody may be.
+public final class Switchover {
+
+    private static final long LOOK_MILLIS = 5;
+
+    private final Supplier<MemberStatus> standing;
+    private final Transfer transfer;
+
+    /// Has the present leader offer its place, to anybody if `heir` is null.
+    @FunctionalInterface
+    public interface Transfer {
+        void to(@Nullable MemberId heir, Duration patience)
+                throws LogOperationException, InterruptedException;
+    }
+
+    public Switchover(Supplier<MemberStatus> standing, Transfer transfer) {
+        this.standing = standing;
+        this.transfer = transfer;
+    }
+
+    /// Answers who leads then; null if that takes longer than `patience`.
+    ///
+    /// @param heir null is anybody but the present leader
+    public @Nullable MemberId run(@Nullable MemberId heir, Duration patience)
+            throws LogOperationException, InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
+        MemberId old = null;
+        MemberId asked = null;
+        for (long left = patience.toNanos(); left > 0; left = end - System.nanoTime()) {
+            var now = standing.get();
+            var leader = now.leader();
+            if (leader != null) {
+                old = old == null ? leader : old;
+                boolean isWanted = heir == null ? !leader.equals(old) : leader.equals(heir);
+                // This node leads only once it has applied everything of its predecessors.
+                if (isWanted && (!leader.equals(now.self()) || now.isReady())) {
+                    return leader;
+                }
+                if (!isWanted && !leader.equals(asked) && isOffered(heir, left)) {
+                    asked = leader;
+                }
+            }
+            Thread.sleep(LOOK_MILLIS);
+        }
+        return null;
+    }
+
+    private boolean isOffered(@Nullable MemberId heir, long nanos)
+            throws LogOperationException, InterruptedException {
+        try {
+            transfer.to(heir, Duration.ofNanos(nanos));
+            return true;
+        } catch (LogOperationException e) {
+            if (e.kind() == Kind.NOT_LEADER || e.kind() == Kind.TIMED_OUT) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

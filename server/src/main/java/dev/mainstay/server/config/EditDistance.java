@@ -1,0 +1,34 @@
+package dev.mainstay.server.config;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+
+/// How far two words are apart.
+public final class EditDistance {
+
+    private EditDistance() {}
+
+    /// Letters to insert, delete or replace to get from one to the other (Levenshtein).
+    public static int distance(String from, String to) {
+        var row = new int[to.length() + 1];
+        for (int j = 0; j <= to.length(); j++) {
+            row[j] = j;
+        }
+        for (int i = 1; i <= from.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j <= to.length(); j++) {
+                int replaced = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
+            }
+        }
+        return row[to.length()];
+    }
+
+    /// The first of those of `known` that are nearest.
+    public static Optional<String> nearest(String word, Collection<String> known) {
+        return known.stream().min(Comparator.comparingInt(name -> distance(word, name)));
+    }
+}

@@ -1,0 +1,29 @@
+package dev.mainstay.server.config;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+
+/// What this machine, or the container around this process, allows by its size. Three nodes on one
+/// laptop must fit, so a node takes a small part.
+record MachineLimits(int processors, long memoryBytes) {
+
+    private static final long MIB = 1024 * 1024;
+
+    static MachineLimits here() {
+        var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+        return new MachineLimits(
+                Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize());
+    }
+
+    String blockCache() {
+        return Math.max(32, memoryBytes / 64 / MIB) + " MiB";
+    }
+
+    String writeRate() {
+        return Math.max(64, 32 * processors) + " MiB";
+    }
+
+    String backgroundJobs() {
+        return "" + Math.max(2, processors / 2);
+    }
+}

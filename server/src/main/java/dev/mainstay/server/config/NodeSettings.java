@@ -1,0 +1,339 @@
+package dev.mainstay.server.config;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// All settings of a node: the one list that is loaded, checked and printed.
+public final class NodeSettings {
+
+    private static final long KIB = 1024;
+    private static final long MIB = 1024 * KIB;
+    private static final long GIB = 1024 * MIB;
+    private static final long TIB = 1024 * GIB;
+
+    /// Others are refused by the libraries that connect to them, such as those with an underscore.
+    private static final SettingType HOST =
+            new SettingType.Text(
+                    "[A-Za-z0-9.-]+|[0-9A-Fa-f:.]+",
+                    "a host name of letters, digits, - and ., or an address");
+
+    private static final SettingType PORT = new SettingType.Whole(1, 65_535);
+
+    private static final Map<String, NodeSetting> ALL = index(table());
+
+    private NodeSettings() {}
+
+    /// Every setting by its key, in the order in which they are documented.
+    public static Map<String, NodeSetting> all() {
+        return ALL;
+    }
+
+    private static Map<String, NodeSetting> index(List<NodeSetting> settings) {
+        var index = new LinkedHashMap<String, NodeSetting>();
+        for (var setting : settings) {
+            index.put(setting.key(), setting);
+        }
+        return Collections.unmodifiableMap(index);
+    }
+
+    private static List<NodeSetting> table() {
+        var all = new ArrayList<NodeSetting>();
+        all.addAll(node());
+        all.addAll(addresses());
+        all.addAll(availability());
+        all.addAll(disk());
+        all.addAll(limits());
+        all.addAll(security());
+        return all;
+    }
+
+    private static List<NodeSetting> node() {
+        return List.of(
+                required(
+                        "node.name",
+                        new SettingType.Text(
+                                "[A-Za-z0-9_-]{1,64}", "1 to 64 letters, digits, _ or -"),
+                        "Name of this node, unique in the cluster."),
+                of(
+                        "node.directory",
+                        new SettingType.Text(".+", "a folder; relative to the configuration file"),
+                        "data",
+                        "Where this node keeps everything; no two nodes may share it."),
+                derived(
+                        "node.group",
+                        new SettingType.Text("[0-9a-f]{16}", "16 hexadecimal digits"),
+                        "any",
+                        "Number of the group that the data must belong to; other data is"
+                                + " refused."));
+    }
+
+    private static List<NodeSetting> addresses() {
+        return List.of(
+                of(
+                        "listen.host",
+                        HOST,
+                        "127.0.0.1",
+                        "Address that all ports are bound to; 0.0.0.0 = every interface."),
+                of("listen.sql_port", PORT, "7400", "Port for PostgreSQL clients."),
+                derived(
+                        "listen.grpc_port",
+                        PORT,
+                        "listen.sql_port + 1",
+                        "Port for etcd clients, Mainstay's gRPC, and the other nodes."),
+                derived(
+                        "listen.raft_port",
+                        PORT,
+                        "listen.sql_port + 2",
+                        "Port for Raft between the nodes."),
+                derived(
+                        "listen.http_port",
+                        PORT,
+                        "listen.sql_port + 3",
+                        "Port for health checks and metrics."),
+                derived(
+                        "advertise.host",
+                        HOST,
+                        "listen.host",
+                        "Host name under which clients and other nodes reach this node."),
+                derived(
+                        "advertise.sql_port",
+                        PORT,
+                        "listen.sql_port",
+                        "SQL port as others reach it."),
+                derived(
+                        "advertise.grpc_port",
+                        PORT,
+                        "listen.grpc_port",
+                        "gRPC port as others reach it."),
+                derived(
+                        "advertise.raft_port",
+                        PORT,
+                        "listen.raft_port",
+                        "Raft port as others reach it."),
+                derived(
+                        "advertise.http_port",
+                        PORT,
+                        "listen.http_port",
+                        "HTTP port as others reach it."));
+    }
+
+    private static List<NodeSetting> availability() {
+        return List.of(
+                of(
+                        "ha.election_timeout",
+                        time(Duration.ofMillis(300), Duration.ofSeconds(50)),
+                        "1s",
+                        "A follower calls an election when the leader has been silent for 0.6 to 1"
+                                + " times this. The same on all nodes."),
+                of(
+                        "ha.freshness_interval",
+                        time(Duration.ofMillis(10), Duration.ofSeconds(60)),
+                        "100ms",
+                        "How often a node proves how fresh its state is while bounded reads come;"
+                                + " ten times as rarely while none do."),
+                of(
+                        "ha.disk_stall_timeout",
+                        time(Duration.ofMillis(500), Duration.ofMinutes(1)),
+                        "2s",
+                        "How long a write of the log may hang before a leader gives up leadership;"
+                                + " after 15 times as long the node halts."),
+                of(
+                        "ha.history_retention",
+                        time(Duration.ofSeconds(1), Duration.ofDays(3650)),
+                        "24h",
+                        "How long old versions stay readable."),
+                of(
+                        "ha.history_retention_bytes",
+                        new SettingType.Bytes(MIB, 1024 * TIB),
+                        "16 GiB",
+                        "Above this size, old versions go before ha.history_retention is over;"
+                                + " those in the last 64 MiB of log do not."),
+                of(
+                        "ha.outcome_retention",
+                        time(Duration.ofSeconds(1), Duration.ofDays(30)),
+                        "1h",
+                        "How long the result of a transaction is kept. Within this time a client"
+                                + " can safely retry it."),
+                of(
+                        "ha.outcome_retention_records",
+                        new SettingType.Whole(1_000, 1_000_000_000),
+                        "10000000",
+                        "Outcomes go sooner when there are more than this."),
+                of(
+                        "ha.snapshot_rate_limit",
+                        new SettingType.Bytes(64 * KIB, 100 * GIB),
+                        "64 MiB",
+                        "Bytes per second that this node sends to a member that fetches the whole"
+                                + " state."));
+    }
+
+    private static List<NodeSetting> disk() {
+        return List.of(
+                of(
+                        "log.segment_bytes",
+                        // The last one is read into memory at the start.
+                        new SettingType.Bytes(64 * KIB, 128 * MIB),
+                        "32 MiB",
+                        "Size at which a file of the log is closed; the log is purged by files."),
+                of(
+                        "log.kept_bytes",
+                        new SettingType.Bytes(0, 100 * TIB),
+                        "128 MiB",
+                        "Log kept behind the checkpoint, so that a member that was away for a"
+                                + " short time need not fetch the whole state; at most a"
+                                + " thousandth of disk.reserve while the disk is nearly full."),
+                of(
+                        "log.kept_entries",
+                        new SettingType.Whole(0, 100_000_000),
+                        "50000",
+                        "Of log.kept_bytes no more is kept than holds so many entries."),
+                of(
+                        "log.checkpoint_bytes",
+                        new SettingType.Bytes(64 * KIB, 64 * GIB),
+                        "64 MiB",
+                        "Bytes of log after which the state is flushed and the log purged; bounds"
+                                + " the replay at start."),
+                of(
+                        "disk.reserve",
+                        new SettingType.Bytes(0, 100 * TIB),
+                        "1 GB",
+                        "Free space below which this node hands leadership over and, while it"
+                            + " leads, refuses writes and forgets old versions early. Deletes may"
+                            + " use half of it, compactions all but an eighth."),
+                of(
+                        "disk.write_rate",
+                        new SettingType.Bytes(MIB, TIB),
+                        MachineLimits.here().writeRate(),
+                        "32 MiB for each processor, at least 64 MiB",
+                        "Bytes per second that the state's files are written with, so that the log"
+                                + " does not wait for the disk."),
+                of(
+                        "disk.background_jobs",
+                        new SettingType.Whole(1, 1_000),
+                        MachineLimits.here().backgroundJobs(),
+                        "half the processors, at least 2",
+                        "Files of the state that are written or merged at one time."),
+                of(
+                        "memory.block_cache",
+                        new SettingType.Bytes(MIB, TIB),
+                        MachineLimits.here().blockCache(),
+                        "a 64th of the machine's memory, at least 32 MiB",
+                        "Memory for blocks read from disk."),
+                of(
+                        "memory.write_buffer",
+                        new SettingType.Bytes(MIB, 64 * GIB),
+                        "32 MiB",
+                        "Memory for writes that are not flushed yet."));
+    }
+
+    private static List<NodeSetting> limits() {
+        return List.of(
+                of(
+                        "kv.request_bytes",
+                        new SettingType.Bytes(KIB, 10 * MIB),
+                        "1.5 MiB",
+                        "Largest key-value request; the same on all nodes. More than 3 MiB only"
+                                + " once every node runs a release that allows it."),
+                of(
+                        "kv.txn_ops",
+                        new SettingType.Whole(1, 100_000),
+                        "128",
+                        "Most operations in one list of a key-value transaction."),
+                of(
+                        "kv.request_timeout",
+                        time(Duration.ofMillis(100), Duration.ofMinutes(10)),
+                        "7s",
+                        "How long a write or strict read may wait for a leader."),
+                of(
+                        "kv.watch_progress_interval",
+                        time(Duration.ofMillis(100), Duration.ofHours(24)),
+                        "10m",
+                        "After how long without events a watch with progress_notify hears how far"
+                                + " it is; kine and Kubernetes want 5s."),
+                of(
+                        "listen.http_connections",
+                        new SettingType.Whole(1, 100_000),
+                        "200",
+                        "Most connections on the HTTP port, at most a fifth of the file handles;"
+                                + " more are closed at once."));
+    }
+
+    private static List<NodeSetting> security() {
+        var file = new SettingType.Text(".+", "a PEM file; relative to the configuration file");
+        return List.of(
+                derived(
+                        "security.tls.certificate",
+                        file,
+                        "no TLS",
+                        "This node's certificate, followed by those that vouch for it. Read again"
+                                + " when it changes."),
+                derived("security.tls.key", file, "no TLS", "The certificate's private key."),
+                derived(
+                        "security.tls.client_ca",
+                        file,
+                        "clients need no certificate",
+                        "Certificates that vouch for clients, and for the other nodes unless"
+                                + " security.tls.member_ca does."),
+                derived(
+                        "security.tls.member_ca",
+                        file,
+                        "security.tls.client_ca",
+                        "Certificates that vouch for nodes only: then a client's certificate does"
+                                + " not open what nodes say to each other."),
+                derived(
+                        "security.tls.revoked",
+                        file,
+                        "none",
+                        "Lists of revoked certificates; whoever shows one is out within a"
+                                + " minute."),
+                of(
+                        "security.tls.http",
+                        new SettingType.Text("true|false", "true or false"),
+                        "false",
+                        "Whether the HTTP port speaks TLS, and TLS only: load balancers must"
+                                + " know."),
+                of(
+                        "security.insecure",
+                        new SettingType.Text("true|false", "true or false"),
+                        "false",
+                        "Whether this node may listen beyond its own machine though anybody there"
+                                + " could read and write all keys."),
+                derived(
+                        "security.hba_file",
+                        new SettingType.Text(".+", "a file as PostgreSQL's pg_hba.conf"),
+                        "this machine is trusted, others need a password",
+                        "Who may sign on to SQL from where, and how. Read again when it changes."),
+                of(
+                        "security.tls.required",
+                        new SettingType.Text("true|members|false", "true, members or false"),
+                        "true",
+                        "Whether other machines must use TLS once this node has a certificate. To"
+                                + " change a cluster over node by node: false on all, then members,"
+                                + " with which the nodes call each other by TLS, then true."));
+    }
+
+    private static SettingType time(Duration min, Duration max) {
+        return new SettingType.Time(min, max);
+    }
+
+    private static NodeSetting of(String key, SettingType kind, String standard, String meaning) {
+        return new NodeSetting(key, kind, standard, standard, meaning);
+    }
+
+    private static NodeSetting of(
+            String key, SettingType kind, String standard, String shown, String meaning) {
+        return new NodeSetting(key, kind, standard, shown, meaning);
+    }
+
+    private static NodeSetting derived(String key, SettingType kind, String rule, String meaning) {
+        return new NodeSetting(key, kind, null, rule, meaning);
+    }
+
+    private static NodeSetting required(String key, SettingType kind, String meaning) {
+        return new NodeSetting(key, kind, null, "must be set", meaning);
+    }
+}

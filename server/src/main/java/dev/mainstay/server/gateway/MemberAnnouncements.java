@@ -1,0 +1,107 @@
+package dev.mainstay.server.gateway;
+
+import dev.mainstay.consensus.LogOperationException;
+import dev.mainstay.server.gateway.Members.MemberView;
+import dev.mainstay.statemachine.Store;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What members are to become: settings `member.<number>`. Each line of one is a peer URL of a
+/// member that has not joined yet, or says whether it is to vote.
+///
+/// They are in the log, so whoever leads knows them, however a member came to ask.
+final class MemberAnnouncements {
+
+    /// Of a member that will join without a vote.
+    private static final String REPLICA = "replica";
+
+    /// Of a replica that is to vote.
+    private static final String VOTER = "voter";
+
+    private static final String PREFIX = "member.";
+
+    /// Changes a setting through the log; blocking. Returns once it is stored.
+    interface Settings {
+        void put(String name, byte @Nullable [] value)
+                throws LogOperationException, InterruptedException;
+    }
+
+    private final Supplier<Store> store;
+    private final Settings settings;
+
+    MemberAnnouncements(Supplier<Store> store, Settings settings) {
+        this.store = store;
+        this.settings = settings;
+    }
+
+    private static String name(long number) {
+        return PREFIX + HexFormat.of().toHexDigits(number);
+    }
+
+    List<MemberView> all() {
+        var members = new ArrayList<MemberView>();
+        try (var view = store.get().openReadView()) {
+            for (var setting : view.settings(PREFIX)) {
+                long number =
+                        HexFormat.fromHexDigitsToLong(setting.name().substring(PREFIX.length()));
+                members.add(view(number, lines(setting.value())));
+            }
+        }
+        return members;
+    }
+
+    static MemberView view(long number, List<String> lines) {
+        var urls = lines.stream().filter(line -> line.contains("://")).toList();
+        return new MemberView(number, "", urls, List.of(), null, lines.contains(REPLICA));
+    }
+
+    private static List<String> lines(byte[] value) {
+        return new String(value, StandardCharsets.UTF_8).lines().toList();
+    }
+
+    private List<String> lines(long number) {
+        try (var view = store.get().openReadView()) {
+            var value = view.setting(name(number));
+            return value == null ? List.of() : lines(value);
+        }
+    }
+
+    boolean has(long number) {
+        return !lines(number).isEmpty();
+    }
+
+    boolean isReplica(long number) {
+        return lines(number).contains(REPLICA);
+    }
+
+    boolean isPromoted(long number) {
+        return lines(number).contains(VOTER);
+    }
+
+    MemberView put(long number, List<String> peerUrls, boolean isReplica)
+            throws LogOperationException, InterruptedException {
+        var lines = new ArrayList<>(peerUrls);
+        if (isReplica) {
+            lines.add(REPLICA);
+        }
+        write(number, String.join("\n", lines));
+        return view(number, lines);
+    }
+
+    void promote(long number) throws LogOperationException, InterruptedException {
+        write(number, VOTER);
+    }
+
+    void forget(long number) throws LogOperationException, InterruptedException {
+        write(number, null);
+    }
+
+    private void write(long number, @Nullable String value)
+            throws LogOperationException, InterruptedException {
+        settings.put(name(number), value == null ? null : value.getBytes(StandardCharsets.UTF_8));
+    }
+}

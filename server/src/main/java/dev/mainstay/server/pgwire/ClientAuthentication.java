@@ -1,0 +1,216 @@
+package dev.mainstay.server.pgwire;
+
+import dev.mainstay.server.security.Audit;
+import dev.mainstay.server.security.LoginThrottle;
+import dev.mainstay.server.security.ScramExchange;
+import dev.mainstay.server.security.ScramExchange.Malformed;
+import dev.mainstay.server.security.ScramExchange.Misbound;
+import dev.mainstay.server.security.ScramSecret;
+import dev.mainstay.server.security.hba.HbaRule;
+import dev.mainstay.server.security.hba.HbaRule.Certificate;
+import dev.mainstay.server.security.hba.HbaRule.Guest;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// Lets users in as the rule for them wants it: by their word, a password, or a certificate.
+final class ClientAuthentication {
+
+    private static final String DOOR = "sql";
+    private static final int OK = 0;
+    private static final int PASSWORD = 3;
+    private static final int SASL = 10;
+    private static final int SASL_CONTINUE = 11;
+    private static final int SASL_FINAL = 12;
+
+    private final MessageReader in;
+    private final MessageWriter out;
+    private final LoginThrottle attempts;
+
+    /// The name in the certificate that the client has shown.
+    private final @Nullable String shown;
+
+    /// See [dev.mainstay.server.security.Tls#endPoint].
+    private final byte @Nullable [] endPoint;
+
+    ClientAuthentication(
+            MessageReader in,
+            MessageWriter out,
+            LoginThrottle attempts,
+            @Nullable String shown,
+            byte @Nullable [] endPoint) {
+        this.endPoint = endPoint;
+        this.in = in;
+        this.out = out;
+        this.attempts = attempts;
+        this.shown = shown;
+    }
+
+    /// The role that the client has proven to be.
+    ///
+    /// @param rule null if there is none for this guest
+    Role enter(Guest guest, @Nullable HbaRule rule, CatalogView catalog) throws IOException {
+        var from = guest.address().getHostAddress();
+        try {
+            var role = admitted(guest, rule, catalog);
+            attempts.succeeded(DOOR, guest.user(), from, rule == null ? "" : rule.method());
+            out.begin('R').putInt(OK).finish();
+            return role;
+        } catch (SqlException e) {
+            var why = String.valueOf(e.getMessage());
+            if (e.state() != SqlState.INVALID_PASSWORD) {
+                Audit.refused(DOOR, guest.user(), from, why);
+                throw e;
+            }
+            try {
+                attempts.failed(DOOR, guest.user(), from, why);
+            } catch (InterruptedException _) {
+                throw new InterruptedIOException("the node stops");
+            }
+            throw e;
+        }
+    }
+
+    private Role admitted(Guest guest, @Nullable HbaRule rule, CatalogView catalog)
+            throws IOException {
+        if (rule == null) {
+            throw refused("no pg_hba.conf entry for " + described(guest));
+        }
+        var user = guest.user();
+        if (rule.certificate() != Certificate.NONE && shown == null) {
+            throw refused("connection requires a valid client certificate");
+        }
+        var role = catalog.role(user);
+        switch (rule.method()) {
+            case "trust", "cert" -> {}
+            case "reject" ->
+                    throw refused("pg_hba.conf rejects connection for " + described(guest));
+            case "password" -> require(saysPassword(role), rule, user);
+            default -> checkPassword(user, role, catalog, rule);
+        }
+        boolean isNamed = rule.certificate() != Certificate.OWN_NAME || user.equals(shown);
+        require(isNamed, rule, user);
+        if (role == null) {
+            throw refused("role \"" + user + "\" does not exist");
+        }
+        if (!role.canLogin()) {
+            throw refused("role \"" + user + "\" is not permitted to log in");
+        }
+        return role;
+    }
+
+    private static String described(Guest guest) {
+        return "host \"%s\", user \"%s\", database \"%s\", %s"
+                .formatted(
+                        guest.address().getHostAddress(),
+                        guest.user(),
+                        guest.database(),
+                        guest.isEncrypted() ? "SSL encryption" : "no encryption");
+    }
+
+    private static SqlException refused(String message) {
+        return new SqlException(SqlState.INVALID_AUTHORIZATION_SPECIFICATION, message);
+    }
+
+    private static void require(boolean isProven, HbaRule rule, String user) {
+        if (isProven) {
+            return;
+        }
+        throw switch (rule.method()) {
+            case "cert" -> refused("certificate authentication failed for user \"" + user + "\"");
+            case "trust" -> refused("\"trust\" authentication failed for user \"" + user + "\"");
+            default ->
+                    new SqlException(
+                            SqlState.INVALID_PASSWORD,
+                            "password authentication failed for user \"" + user + "\"");
+        };
+    }
+
+    private void checkPassword(String user, @Nullable Role role, CatalogView catalog, HbaRule rule)
+            throws IOException {
+        if (catalog.roles().stream().allMatch(any -> any.password() == null)) {
+            throw refused("no role has a password yet, so only this node itself may connect")
+                    .withHint("Connect from the node itself and run ALTER ROLE ... PASSWORD.");
+        }
+        try {
+            require(exchange(user, secret(role)), rule, user);
+        } catch (Malformed e) {
+            throw MessageReader.violation(String.valueOf(e.getMessage()));
+        } catch (Misbound e) {
+            throw refused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static @Nullable ScramSecret secret(@Nullable Role role) {
+        if (role == null || role.password() == null) {
+            return null;
+        }
+        var until = role.validUntil();
+        boolean isExpired = until != null && until < now();
+        return isExpired ? null : ScramSecret.parse(role.password());
+    }
+
+    /// Microseconds since 2000-01-01 UTC.
+    private static long now() {
+        return (System.currentTimeMillis() - 946_684_800_000L) * 1_000;
+    }
+
+    /// The password itself, for clients that know no better.
+    private boolean saysPassword(@Nullable Role role) throws IOException {
+        out.begin('R').putInt(PASSWORD).finish();
+        out.flush();
+        expectAnswer("password");
+        var said = in.getText(ClientEncoding.UTF8);
+        var secret = secret(role);
+        return secret != null && secret.isOf(said);
+    }
+
+    private boolean exchange(String user, @Nullable ScramSecret secret)
+            throws IOException, Malformed, Misbound {
+        out.begin('R').putInt(SASL);
+        if (endPoint != null) {
+            out.put(ScramExchange.BOUND.getBytes(StandardCharsets.US_ASCII)).put(0);
+        }
+        out.put(ScramExchange.MECHANISM.getBytes(StandardCharsets.US_ASCII)).put(0).put(0);
+        out.finish();
+        out.flush();
+        expectAnswer("SASL");
+        var chosen = in.getText(ClientEncoding.UTF8);
+        boolean isBound = endPoint != null && chosen.equals(ScramExchange.BOUND);
+        if (!isBound && !chosen.equals(ScramExchange.MECHANISM)) {
+            throw MessageReader.violation(
+                    "client selected an invalid SASL authentication mechanism");
+        }
+        var scram = new ScramExchange(user, secret, endPoint, isBound);
+        int length = in.getInt();
+        answer(SASL_CONTINUE, scram.begin(ClientEncoding.UTF8.decode(in.getBytes(length))));
+        out.flush();
+        expectAnswer("SASL");
+        var last = scram.finish(ClientEncoding.UTF8.decode(in.rest()));
+        if (last == null) {
+            return false;
+        }
+        answer(SASL_FINAL, last);
+        return true;
+    }
+
+    private void answer(int kind, String text) throws IOException {
+        out.begin('R').putInt(kind).put(text.getBytes(StandardCharsets.UTF_8)).finish();
+    }
+
+    private void expectAnswer(String what) throws IOException {
+        int type = in.message();
+        if (type == -1) {
+            throw new ProtocolViolation("the client hung up");
+        }
+        if (type != 'p') {
+            throw MessageReader.violation(
+                    "expected " + what + " response, got message type " + type);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.mainstay.server.pgwire;
+
+import java.util.function.BooleanSupplier;
+
+/// What large messages of all connections may take of the heap. Any thread.
+final class MessageBudget {
+
+    private static final int ATTEMPTS = 100;
+    private static final int PAUSE_MILLIS = 10;
+
+    private final long messageMax;
+    private final long totalMax;
+    private final BooleanSupplier eviction;
+
+    /// Guarded by `this`.
+    private long total;
+
+    /// @param eviction ends a connection that holds room for nothing; false if there is none
+    MessageBudget(long messageMax, long totalMax, BooleanSupplier eviction) {
+        this.messageMax = messageMax;
+        this.totalMax = totalMax;
+        this.eviction = eviction;
+    }
+
+    /// False if there is no room, also after others had to go.
+    boolean reserve(long bytes) {
+        if (bytes > messageMax) {
+            return false;
+        }
+        for (int i = 0; i < ATTEMPTS; i++) {
+            if (take(bytes)) {
+                return true;
+            }
+            // Whoever was ended gives its room back a moment later.
+            if (i == 0 && !eviction.getAsBoolean()) {
+                return false;
+            }
+            try {
+                Thread.sleep(PAUSE_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+        return false;
+    }
+
+    private synchronized boolean take(long bytes) {
+        boolean isFree = total + bytes <= totalMax;
+        total += isFree ? bytes : 0;
+        return isFree;
+    }
+
+    synchronized void release(long bytes) {
+        total -= bytes;
+    }
+}

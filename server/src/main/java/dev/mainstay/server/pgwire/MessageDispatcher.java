@@ -1,0 +1,146 @@
+package dev.mainstay.server.pgwire;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.Session;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What each message of the client asks of its session.
+final class MessageDispatcher {
+
+    private final Session session;
+    private final PgClient client;
+    private final MessageReader in;
+    private final MessageWriter out;
+
+    MessageDispatcher(Session session, PgClient client, MessageReader in, MessageWriter out) {
+        this.session = session;
+        this.client = client;
+        this.in = in;
+        this.out = out;
+    }
+
+    /// Whether ReadyForQuery follows this message, even if it fails.
+    static boolean isCycle(int type) {
+        return type == 'Q' || type == 'S' || type == 'F';
+    }
+
+    /// Answers whether a cycle is over, so that ReadyForQuery is due.
+    boolean handle(int type) throws IOException {
+        switch (type) {
+            case 'Q' -> query();
+            case 'P' -> parse();
+            case 'B' -> bind();
+            case 'D' -> describe();
+            case 'E' -> execute();
+            case 'C' -> close();
+            case 'H' -> {
+                in.finish();
+                out.flush();
+            }
+            case 'S' -> {
+                in.finish();
+                session.sync();
+            }
+            case 'F' -> throw SqlException.unsupported("the function call message");
+            // Left over from a COPY that failed.
+            case 'd', 'c', 'f' -> {}
+            default -> throw new Unknown(type);
+        }
+        return isCycle(type);
+    }
+
+    /// Nothing that follows can be trusted.
+    static final class Unknown extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        private final int type;
+
+        Unknown(int type) {
+            super("invalid frontend message type " + type);
+            this.type = type;
+        }
+
+        SqlException error() {
+            return MessageReader.violation("invalid frontend message type " + type);
+        }
+    }
+
+    private void query() {
+        var text = in.getText(client.encoding());
+        in.finish();
+        session.query(text);
+        session.sync();
+    }
+
+    private void parse() throws IOException {
+        var name = in.getText(client.encoding());
+        var text = in.getText(client.encoding());
+        int count = in.getShort() & 0xFFFF;
+        List<Integer> types = count == 0 ? List.of() : new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            types.add(in.getInt());
+        }
+        in.finish();
+        session.parse(name, text, types);
+        out.signal('1');
+    }
+
+    private void bind() throws IOException {
+        var portal = in.getText(client.encoding());
+        var statement = in.getText(client.encoding());
+        var arguments = BindArguments.read(in, portal, client.encoding());
+        var formats = BindArguments.formats(in);
+        in.finish();
+        session.bind(portal, statement, arguments, formats);
+        out.signal('2');
+    }
+
+    private void describe() throws IOException {
+        int kind = in.getByte();
+        var name = in.getText(client.encoding());
+        in.finish();
+        var described =
+                switch (kind) {
+                    case 'S' -> session.describeStatement(name);
+                    case 'P' -> session.describePortal(name);
+                    default ->
+                            throw MessageReader.violation(
+                                    "invalid DESCRIBE message subtype " + kind);
+                };
+        if (kind == 'S') {
+            out.begin('t').putShort(described.parameters().size());
+            for (int type : described.parameters()) {
+                out.putInt(type);
+            }
+            out.finish();
+        }
+        if (described.columns() == null) {
+            out.signal('n');
+        } else {
+            client.columns(described.columns(), described.formats());
+        }
+    }
+
+    private void execute() {
+        var name = in.getText(client.encoding());
+        int max = in.getInt();
+        in.finish();
+        client.prepareTexts();
+        session.execute(name, Math.max(0, max));
+    }
+
+    private void close() throws IOException {
+        int kind = in.getByte();
+        var name = in.getText(client.encoding());
+        in.finish();
+        switch (kind) {
+            case 'S' -> session.closeStatement(name);
+            case 'P' -> session.closePortal(name);
+            default -> throw MessageReader.violation("invalid CLOSE message subtype " + kind);
+        }
+        out.signal('3');
+    }
+}

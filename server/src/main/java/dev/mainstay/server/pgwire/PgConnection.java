@@ -1,0 +1,470 @@
+package dev.mainstay.server.pgwire;
+
+import dev.mainstay.server.security.JoinToken;
+import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.security.hba.HbaRule;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Session;
+import dev.mainstay.sql.session.Sessions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One client's connection, from its first packet to its end. Runs on its own thread.
+final class PgConnection implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PgConnection.class);
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final long ENTRANCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final Socket socket;
+    private final PgPort port;
+    private final Sessions sessions;
+    private final ClientWaitTimer waiting = new ClientWaitTimer();
+    private final MessageReader in;
+    private final MessageWriter out;
+    private final PgTls encryption;
+    private final PgClient client;
+    private final int key = RANDOM.nextInt();
+
+    /// Held by whoever writes: the connection's thread, but while it waits for the client.
+    private final ReentrantLock writing = new ReentrantLock();
+
+    /// The client's certificates. Volatile: looked at by another thread.
+    private volatile X509Certificate @Nullable [] shown;
+
+    private final long begun = System.nanoTime();
+
+    /// Whether the client was let in. Volatile, like the next: others look.
+    private volatile boolean isIn;
+
+    private volatile boolean isEnding;
+    private long patience;
+
+    /// Volatile: written by the connection's thread when the client is let in, read by the timer.
+    private volatile @Nullable ClientSocket admitted;
+
+    /// When the timer last found no statement running, or looked for the client.
+    private long checked = begun;
+
+    PgConnection(Socket socket, PgPort port, Sessions sessions, MessageBudget room)
+            throws IOException {
+        this.socket = socket;
+        this.port = port;
+        this.sessions = sessions;
+        this.in = new MessageReader(socket.getInputStream(), room, waiting);
+        this.out = new MessageWriter(socket.getOutputStream(), waiting);
+        this.encryption = new PgTls(port.tls(), socket, in, out);
+        this.client = new PgClient(in, out, this::notifyLater, this::end, this::ifIdle);
+    }
+
+    /// For how long it has kept memory for a client that does nothing; 0 if it does not.
+    long idleRoomNanos() {
+        return in.holdsRoom() ? waiting.nanos() : 0;
+    }
+
+    int key() {
+        return key;
+    }
+
+    @Override
+    public void run() {
+        writing.lock();
+        try (socket) {
+            socket.setTcpNoDelay(true);
+            socket.setKeepAlive(true);
+            greet();
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("a SQL client's connection ended: {}", e.toString());
+        } catch (RuntimeException | Error e) {
+            LOG.error("a SQL client's connection failed", e);
+        } finally {
+            writing.unlock();
+            in.close();
+            port.forget(this);
+        }
+    }
+
+    private void greet() throws IOException {
+        try {
+            switch (StartupPackets.read(in, out, encryption)) {
+                case StartupPackets.Open open -> open(open);
+                case StartupPackets.Cancel cancel -> port.cancel(cancel.processId(), cancel.key());
+                case null -> {}
+            }
+        } catch (SqlException e) {
+            ErrorMessage.fatal(out, e, client.encoding());
+            out.flush();
+        }
+        encryption.end();
+    }
+
+    private void open(StartupPackets.Open startup) throws IOException {
+        var address = socket.getInetAddress();
+        if (!encryption.isOn() && port.wantsTls(address)) {
+            throw new SqlException(
+                            SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                            "connections from other machines must be encrypted")
+                    .withHint("Connect with sslmode=require, or verify-full.");
+        }
+        port.awaitStart();
+        if (wantsNewest(startup)) {
+            sessions.tryCatchUp();
+        }
+        var catalog = sessions.look();
+        shown = encryption.shown();
+        var guest =
+                new HbaRule.Guest(
+                        address,
+                        encryption.isOn(),
+                        startup.user(),
+                        startup.database(),
+                        name -> isMember(catalog, startup.user(), name));
+        var name = JoinToken.isShown(shown) ? null : Tls.commonName(shown);
+        var role =
+                new ClientAuthentication(in, out, port.attempts(), name, encryption.endPoint())
+                        .enter(guest, port.rule(guest), catalog);
+        if (!startup.database().equals(BuiltInObjects.DATABASE_NAME)) {
+            throw new SqlException(
+                    SqlState.INVALID_CATALOG_NAME,
+                    "database \"" + startup.database() + "\" does not exist");
+        }
+        var login = login(startup, role, address);
+        in.trust();
+        var incoming = new ClientSocket(socket, in.source());
+        in.continueWith(incoming);
+        isIn = true;
+        if (!isContentWithAnyNode(startup)) {
+            port.awaitLeader();
+        }
+        try (var session = sessions.open(login, client)) {
+            client.open(session, login);
+            session.begin(catalog, role, startup.parameters());
+            port.remember(session.processId(), this);
+            try {
+                reportSettings(session);
+                out.begin('K').putInt(session.processId()).putInt(key).finish();
+                ready(session);
+                admitted = incoming;
+                new Conversation(session, incoming).run();
+            } finally {
+                port.forget(session.processId());
+            }
+        }
+    }
+
+    private static boolean wantsNewest(StartupPackets.Open startup) {
+        var mode = startup.parameters().getOrDefault("ha.read_mode", "auto");
+        return mode.equalsIgnoreCase("auto") || mode.equalsIgnoreCase("strict");
+    }
+
+    private static boolean isContentWithAnyNode(StartupPackets.Open startup) {
+        var parameters = startup.parameters();
+        return parameters.containsKey("ha.read_mode") || parameters.containsKey("ha.route");
+    }
+
+    private static boolean isMember(CatalogView catalog, String user, String of) {
+        var role = catalog.role(user);
+        var other = catalog.role(of);
+        return role != null && other != null && RoleMemberships.holds(catalog, role, other);
+    }
+
+    /// Ends it if its client has taken too long to come in. The socket has no timeout for that:
+    /// once it had one, each later read would take three calls of the system instead of one.
+    void endIfLate(long now) {
+        if (!isIn && now - begun > ENTRANCE_NANOS) {
+            close();
+        }
+    }
+
+    /// Ends a running statement whose client is gone, looking as often as the session's
+    /// `client_connection_check_interval` says. Called by the timer only; never blocks.
+    void checkClient(long now) {
+        var incoming = admitted;
+        var session = client.session();
+        if (incoming == null || session == null || !writing.isLocked()) {
+            checked = now;
+            return;
+        }
+        long millis = session.settings().number("client_connection_check_interval");
+        if (millis > 0 && now - checked >= TimeUnit.MILLISECONDS.toNanos(millis)) {
+            checked = now;
+            Thread.ofVirtual()
+                    .name("sql-check")
+                    .start(() -> {
+                        if (incoming.isGone()) {
+                            session.terminate();
+                        }
+                    });
+        }
+    }
+
+    /// Ends it if what its client has shown is taken no more.
+    void look(Tls tls) {
+        var chain = shown;
+        if (chain != null && !tls.isTrusted(chain)) {
+            LOG.warn("ends a SQL client's connection: its certificate is taken no more");
+            close();
+        }
+    }
+
+    private Login login(StartupPackets.Open startup, Role role, InetAddress address) {
+        return new Login(
+                startup.user(),
+                role.oid(),
+                role.isSuperuser(),
+                startup.database(),
+                address.getHostAddress(),
+                socket.getPort(),
+                socket.getLocalAddress().getHostAddress(),
+                socket.getLocalPort());
+    }
+
+    private void reportSettings(Session session) {
+        session.settings()
+                .report((name, value) -> {
+                    if (name.equals("client_encoding")) {
+                        client.setEncoding(value);
+                    }
+                    var encoding = client.encoding();
+                    out.begin('S')
+                            .put(encoding.encodeFreely(name))
+                            .put(0)
+                            .put(encoding.encodeFreely(value))
+                            .put(0);
+                    client.finish();
+                });
+    }
+
+    private void ready(Session session) throws IOException {
+        session.idle();
+        if (session.state() == 'I') {
+            deliver(session);
+        }
+        reportSettings(session);
+        out.begin('Z').put(session.state()).finish();
+        out.flush();
+    }
+
+    private void deliver(Session session) throws IOException {
+        for (var next = session.inbox().poll(); next != null; next = session.inbox().poll()) {
+            out.begin('A')
+                    .putInt(next.processId())
+                    .put(client.encoding().encodeFreely(next.channel()))
+                    .put(0)
+                    .put(client.encoding().encodeFreely(next.payload()))
+                    .put(0)
+                    .finish();
+        }
+    }
+
+    /// Notifications, and settings that follow from the node's role, reach an idle client at once:
+    /// by a thread that may wait for it to read. Any thread.
+    void notifyLater() {
+        Thread.ofVirtual().name("sql-notify").start(this::notifyNow);
+    }
+
+    private void notifyNow() {
+        writing.lock();
+        try {
+            var session = client.session();
+            if (session != null && session.state() == 'I' && !socket.isClosed()) {
+                deliver(session);
+                reportSettings(session);
+                out.flush();
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("a notification did not reach its client: {}", e.toString());
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /// The lock is free only while the client is waited for, and after the end.
+    private void ifIdle(Runnable work) {
+        if (writing.tryLock()) {
+            try {
+                work.run();
+            } catch (SqlException e) {
+                LOG.debug("an idle session is looked after later", e);
+            } catch (RuntimeException e) {
+                LOG.error("an idle session failed in a way that it should not, and ends", e);
+                close();
+            } finally {
+                writing.unlock();
+            }
+        }
+    }
+
+    /// The node is about to stop: ends if the client is in no transaction. Else it ends after that.
+    void leaveLater() {
+        Thread.ofVirtual()
+                .name("sql-leave")
+                .start(() -> {
+                    // Free only while the client is waited for.
+                    writing.lock();
+                    try {
+                        var session = client.session();
+                        if (session == null || session.state() == 'I') {
+                            end();
+                        }
+                    } finally {
+                        writing.unlock();
+                    }
+                });
+    }
+
+    /// Any thread: the session shall end.
+    private void end() {
+        isEnding = true;
+        try {
+            socket.shutdownInput();
+        } catch (IOException e) {
+            LOG.debug("a SQL client was gone already: {}", e.toString());
+        }
+    }
+
+    /// Any thread: ends even while the client does not read.
+    void close() {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("a SQL client's connection did not close: {}", e.toString());
+        }
+    }
+
+    /// The cycle of messages and answers, once the client is let in.
+    private final class Conversation {
+
+        private final Session session;
+        private final MessageDispatcher messages;
+        private final ClientSocket incoming;
+
+        /// After an error everything up to the next Sync is left out.
+        private boolean isSkipping;
+
+        private Conversation(Session session, ClientSocket incoming) {
+            this.incoming = incoming;
+            this.session = session;
+            this.messages = new MessageDispatcher(session, client, in, out);
+        }
+
+        private void run() throws IOException {
+            while (true) {
+                if (port.isDraining() && session.state() == 'I' && !in.hasMore()) {
+                    throw ending();
+                }
+                int type;
+                try {
+                    type = next();
+                } catch (SqlException e) {
+                    fail(in.type(), e);
+                    continue;
+                } catch (SocketTimeoutException e) {
+                    throw impatient();
+                }
+                if (isEnding) {
+                    throw ending();
+                }
+                if (type == -1 || type == 'X') {
+                    return;
+                }
+                handle(type);
+            }
+        }
+
+        /// Others may write while the client is waited for.
+        private int next() throws IOException {
+            if (in.hasMore()) {
+                return in.message();
+            }
+            long wanted = session.patienceMillis();
+            if (wanted != patience) {
+                patience = wanted;
+                incoming.setTimeout((int) wanted);
+            }
+            incoming.applyKeepalives(session.settings());
+            writing.unlock();
+            try {
+                return in.message();
+            } finally {
+                writing.lock();
+            }
+        }
+
+        private void handle(int type) throws IOException {
+            if (isSkipping && type != 'S') {
+                return;
+            }
+            try {
+                if (messages.handle(type)) {
+                    isSkipping = false;
+                    ready(session);
+                }
+            } catch (SqlException e) {
+                fail(type, e);
+            } catch (StackOverflowError | OutOfMemoryError e) {
+                fail(type, SqlException.of(e));
+            } catch (MessageDispatcher.Unknown e) {
+                throw e.error();
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            } catch (RuntimeException | AssertionError e) {
+                LOG.error("a statement failed in a way that it should not", e);
+                fail(type, new SqlException(SqlState.INTERNAL_ERROR, "internal error: " + e));
+            }
+        }
+
+        private void fail(int type, SqlException error) throws IOException {
+            if (isEnding) {
+                // Such an error says why; any other is only how the statement was stopped.
+                throw error.state() == SqlState.ADMIN_SHUTDOWN ? error : ending();
+            }
+            var explained = session.fail(error);
+            ErrorMessage.error(out, explained, client.encoding());
+            if (client.isLost()) {
+                throw MessageReader.violation(
+                        "terminating connection because protocol synchronization was lost");
+            }
+            if (MessageDispatcher.isCycle(type)) {
+                isSkipping = false;
+                ready(session);
+            } else {
+                isSkipping = true;
+            }
+        }
+
+        private SqlException ending() {
+            var eviction = session.eviction();
+            if (eviction != null) {
+                return eviction;
+            }
+            return new SqlException(
+                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        }
+
+        private SqlException impatient() {
+            return session.state() == 'I'
+                    ? new SqlException(
+                            SqlState.IDLE_SESSION_TIMEOUT,
+                            "terminating connection due to idle-session timeout")
+                    : new SqlException(
+                            SqlState.IDLE_IN_TRANSACTION_SESSION_TIMEOUT,
+                            "terminating connection due to idle-in-transaction timeout");
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package dev.mainstay.server.pgwire;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The first packets of a connection: what the client wants, before anybody knows who it is.
+sealed interface StartupPackets {
+
+    /// @param parameters by name, in the client's order; without those of the protocol itself
+    record Open(String user, String database, Map<String, String> parameters)
+            implements StartupPackets {}
+
+    record Cancel(int processId, int key) implements StartupPackets {}
+
+    int PACKET_MAX = 10_000;
+    int VERSION = 3 << 16;
+    int CANCEL = 80_877_102;
+    int SSL = 80_877_103;
+    int GSSENC = 80_877_104;
+
+    /// Null if the client hangs up, or only looked whether there is a server.
+    static @Nullable StartupPackets read(MessageReader in, MessageWriter out, PgTls encryption)
+            throws IOException {
+        if (encryption.canBegin() && in.beginsWith(PgTls.HANDSHAKE)) {
+            encryption.beginAtOnce();
+        }
+        while (true) {
+            int length = in.packet(PACKET_MAX);
+            int code = in.getInt();
+            switch (code) {
+                case SSL, GSSENC -> {
+                    if (in.hasMore()) {
+                        throw new ProtocolViolation("received unencrypted data after SSL request");
+                    }
+                    boolean isSecured = code == SSL && encryption.canBegin();
+                    out.raw(isSecured ? 'S' : 'N');
+                    out.flush();
+                    if (isSecured) {
+                        encryption.begin();
+                    }
+                }
+                case CANCEL -> {
+                    return length == 12 ? new Cancel(in.getInt(), in.getInt()) : null;
+                }
+                default -> {
+                    return open(code, in, out);
+                }
+            }
+        }
+    }
+
+    private static StartupPackets open(int version, MessageReader in, MessageWriter out)
+            throws IOException {
+        if (version >>> 16 < VERSION >>> 16) {
+            refuseOld(out, version);
+        }
+        if (version >>> 16 != VERSION >>> 16) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "unsupported frontend protocol "
+                            + (version >>> 16)
+                            + "."
+                            + (version & 0xFFFF)
+                            + ": server supports 3.0 to 3.0");
+        }
+        var parameters = parameters(in);
+        var unknown = new ArrayList<String>();
+        for (var name : List.copyOf(parameters.keySet())) {
+            if (name.startsWith("_pq_.")) {
+                unknown.add(name);
+                parameters.remove(name);
+            }
+        }
+        if (version > VERSION || !unknown.isEmpty()) {
+            negotiate(out, unknown);
+        }
+        var user = parameters.remove("user");
+        if (user == null || user.isEmpty()) {
+            throw new SqlException(
+                    SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
+                    "no PostgreSQL user name specified in startup packet");
+        }
+        var database = parameters.remove("database");
+        if (parameters.containsKey("replication")) {
+            checkReplication(String.valueOf(parameters.remove("replication")));
+        }
+        return new Open(user, database == null || database.isEmpty() ? user : database, parameters);
+    }
+
+    /// Clients of protocol 2 know errors as one text only.
+    private static void refuseOld(MessageWriter out, int version) throws IOException {
+        var text =
+                "EFATAL:  unsupported frontend protocol "
+                        + (version >>> 16)
+                        + "."
+                        + (version & 0xFFFF)
+                        + ": server supports 3.0 to 3.0\n\0";
+        out.put(text.getBytes(StandardCharsets.US_ASCII)).flush();
+        throw new ProtocolViolation("unsupported protocol");
+    }
+
+    private static void checkReplication(String value) {
+        switch (value) {
+            case "false", "off", "no", "0" -> {}
+            default -> throw SqlException.unsupported("replication by PostgreSQL's protocol");
+        }
+    }
+
+    private static Map<String, String> parameters(MessageReader in) {
+        var parameters = new LinkedHashMap<String, String>();
+        try {
+            while (true) {
+                var name = in.getText(ClientEncoding.UTF8);
+                if (name.isEmpty()) {
+                    in.finish();
+                    break;
+                }
+                parameters.put(name, in.getText(ClientEncoding.UTF8));
+            }
+        } catch (SqlException e) {
+            throw e.state() == SqlState.PROTOCOL_VIOLATION
+                    ? MessageReader.violation(
+                            "invalid startup packet layout: expected terminator as last byte")
+                    : e;
+        }
+        var options = parameters.remove("options");
+        if (options != null) {
+            parameters.putAll(options(options));
+        }
+        return parameters;
+    }
+
+    /// `-c name=value` and `--name=value`, separated by blanks that a backslash can escape.
+    static Map<String, String> options(String text) {
+        var found = new LinkedHashMap<String, String>();
+        var words = words(text);
+        for (int i = 0; i < words.size(); i++) {
+            var word = words.get(i);
+            String setting;
+            if (word.equals("-c") && i + 1 < words.size()) {
+                setting = words.get(++i);
+            } else if (word.startsWith("--") || word.startsWith("-c")) {
+                setting = word.substring(2);
+            } else {
+                throw new SqlException(
+                        SqlState.SYNTAX_ERROR,
+                        "invalid command-line argument for server process: " + word);
+            }
+            int equals = setting.indexOf('=');
+            if (equals <= 0) {
+                throw new SqlException(
+                        SqlState.SYNTAX_ERROR,
+                        (word.startsWith("--") ? "--" : "-c ") + setting + " requires a value");
+            }
+            found.put(
+                    setting.substring(0, equals).replace('-', '_'), setting.substring(equals + 1));
+        }
+        return found;
+    }
+
+    private static List<String> words(String text) {
+        var words = new ArrayList<String>();
+        var word = new StringBuilder();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '\\' && i + 1 < text.length()) {
+                word.append(text.charAt(++i));
+            } else if (!Character.isWhitespace(c)) {
+                word.append(c);
+            } else if (!word.isEmpty()) {
+                words.add(word.toString());
+                word.setLength(0);
+            }
+        }
+        if (!word.isEmpty()) {
+            words.add(word.toString());
+        }
+        return words;
+    }
+
+    /// NegotiateProtocolVersion: the newest version that is spoken here, and options unknown here.
+    private static void negotiate(MessageWriter out, List<String> unknown) throws IOException {
+        out.begin('v').putInt(VERSION).putInt(unknown.size());
+        for (var name : unknown) {
+            out.put(name.getBytes(StandardCharsets.UTF_8)).put(0);
+        }
+        out.finish();
+    }
+}

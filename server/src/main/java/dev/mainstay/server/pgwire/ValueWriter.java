@@ -1,0 +1,80 @@
+package dev.mainstay.server.pgwire;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.PgType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Writes values in text or binary form, each with its length in front.
+final class ValueWriter {
+
+    private static final int NULL = -1;
+
+    private ValueWriter() {}
+
+    static void writeRow(
+            MessageWriter out,
+            List<ResultColumn> columns,
+            short[] formats,
+            @Nullable Object[] values,
+            Formats texts,
+            ClientEncoding encoding) {
+        int count = columns.size();
+        out.begin('D').putShort(count);
+        for (int i = 0; i < count; i++) {
+            var value = values[i];
+            if (value == null) {
+                out.putInt(NULL);
+            } else if (isBinary(formats, i)) {
+                writeBinary(out, columns.get(i).type(), value);
+            } else {
+                writeText(out, columns.get(i).type(), value, texts, encoding);
+            }
+        }
+    }
+
+    static boolean isBinary(short[] formats, int column) {
+        if (formats.length == 0) {
+            return false;
+        }
+        int code = formats[formats.length == 1 ? 0 : column];
+        if (code != 0 && code != 1) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE, "unsupported format code: " + code);
+        }
+        return code == 1;
+    }
+
+    private static void writeBinary(MessageWriter out, PgType type, Object value) {
+        switch (value) {
+            case Integer number -> out.putInt(4).putInt(number);
+            case Bytes bytes -> out.putInt(bytes.length()).put(bytes.bytes());
+            default -> {
+                var bytes = type.codec().encode(value);
+                out.putInt(bytes.length).put(bytes);
+            }
+        }
+    }
+
+    private static void writeText(
+            MessageWriter out, PgType type, Object value, Formats texts, ClientEncoding encoding) {
+        if (value instanceof Number number && isWhole(type)) {
+            out.putDigits(number.longValue());
+            return;
+        }
+        var bytes = encoding.encode(type.codec().format(value, texts));
+        out.putInt(bytes.length).put(bytes);
+    }
+
+    /// Whether its text is just its digits.
+    private static boolean isWhole(PgType type) {
+        return switch (type.oid()) {
+            case 20, 21, 23, 26 -> true;
+            default -> false;
+        };
+    }
+}

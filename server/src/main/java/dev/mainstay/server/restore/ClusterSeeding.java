@@ -1,0 +1,62 @@
+package dev.mainstay.server.restore;
+
+import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.Identity;
+import dev.mainstay.server.group.StoreDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+
+/// Makes a data directory for the first member of a new cluster that does not begin empty.
+///
+/// All of it is made beside the directory's own files and moved there at the end, the permission to
+/// start last: a node never finds half of it.
+public final class ClusterSeeding implements AutoCloseable {
+
+    private final Path directory;
+    private final Path aside;
+
+    public ClusterSeeding(Path directory) throws IOException {
+        this.directory = directory;
+        aside = directory.resolve("founding");
+        DurableFiles.deleteTree(aside);
+        Files.createDirectories(aside);
+    }
+
+    /// Where the state must be put. It does not exist yet.
+    public Path image() {
+        return aside.resolve("image");
+    }
+
+    public void finish(Bootstrap who) throws IOException, CannotStartException {
+        who.write(aside);
+        var identity = Identity.claim(aside);
+        StoreDirectory.create(aside, identity.diskId()).adopt(image());
+        var made = new ArrayList<Path>();
+        try (var files = Files.list(aside)) {
+            files.sorted(Comparator.comparingInt(ClusterSeeding::rank)).forEach(made::add);
+        }
+        for (var file : made) {
+            Files.move(file, directory.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(directory);
+        }
+    }
+
+    private static int rank(Path file) {
+        return switch (file.getFileName().toString()) {
+            case "bootstrap" -> 2;
+            case "identity" -> 1;
+            default -> 0;
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        DurableFiles.deleteTree(aside);
+    }
+}

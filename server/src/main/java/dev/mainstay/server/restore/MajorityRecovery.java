@@ -1,0 +1,108 @@
+package dev.mainstay.server.restore;
+
+import dev.mainstay.consensus.Bootstrap;
+import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.consensus.DurableFiles;
+import dev.mainstay.consensus.Entry;
+import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.LogPosition;
+import dev.mainstay.consensus.ratis.OfflineLog;
+import dev.mainstay.server.backup.StateImage;
+import dev.mainstay.server.cli.NodeStarter.Consent;
+import dev.mainstay.server.cli.NodeStarter.Survivor;
+import dev.mainstay.server.group.StoreDirectory;
+import dev.mainstay.server.security.CertificateAuthority;
+import dev.mainstay.statemachine.Store;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Set;
+
+/// The way out of a lost majority: one member's state and all of its log become the beginning of a
+/// new cluster.
+///
+/// A new one, since members of the old may come back and would elect each other. What the member
+/// had is kept, in [#KEPT].
+public final class MajorityRecovery {
+
+    private static final String KEPT = "before-recovery";
+    private static final Set<String> STAY =
+            Set.of("lock", "founding", KEPT, "lost+found", CertificateAuthority.FOLDER);
+
+    private MajorityRecovery() {}
+
+    public static boolean run(Path directory, Bootstrap who, Consent consent)
+            throws IOException, CannotStartException {
+        var kept = directory.resolve(KEPT);
+        if (Files.exists(kept)) {
+            throw new IOException(
+                    "%s is left from an earlier recovery: move it away first".formatted(kept));
+        }
+        var identity = Identity.claim(directory);
+        identity.checkDisk(StoreDirectory.diskId(directory));
+        try (var founding = new ClusterSeeding(directory)) {
+            // The old state is only read: should nobody agree, the member can still return.
+            try (var old = StateImage.open(StoreDirectory.open(directory).current())) {
+                var _ = old.writeCheckpoint(founding.image());
+            }
+            if (!consent.isGiven(replay(identity, founding.image()))) {
+                return false;
+            }
+            var _ = StateImage.found(founding.image());
+            putAway(directory, kept);
+            founding.finish(who);
+            return true;
+        }
+    }
+
+    private static Survivor replay(Identity identity, Path image)
+            throws IOException, CannotStartException {
+        try (var store = StateImage.open(image)) {
+            var at = store.position();
+            OfflineLog.read(
+                    identity,
+                    at.index() < 0
+                            ? LogPosition.NONE
+                            : new LogPosition(at.term(), new LogIndex(at.index())),
+                    new Replay(store));
+            var last = store.position();
+            return new Survivor(last.term(), last.index(), last.micros());
+        }
+    }
+
+    /// Nobody waits for an answer.
+    private record Replay(Store store) implements OfflineLog.Reader {
+
+        @Override
+        public void apply(Entry entry) {
+            var _ =
+                    store.apply(
+                            entry.at().index().value(),
+                            entry.at().term(),
+                            entry.leaderMicros(),
+                            entry.commands(),
+                            id -> false);
+        }
+
+        @Override
+        public void advancedTo(LogPosition at) {
+            store.advance(at.index().value(), at.term());
+        }
+    }
+
+    private static void putAway(Path directory, Path kept) throws IOException {
+        Files.createDirectory(kept);
+        try (var files = Files.list(directory)) {
+            for (var file : files.toList()) {
+                var name = file.getFileName().toString();
+                if (!STAY.contains(name)) {
+                    Files.move(file, kept.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+                }
+            }
+        }
+        DurableFiles.syncDirectory(kept);
+        DurableFiles.syncDirectory(directory);
+    }
+}

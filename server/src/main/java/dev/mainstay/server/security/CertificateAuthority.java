@@ -1,0 +1,354 @@
+package dev.mainstay.server.security;
+
+import dev.mainstay.consensus.DurableFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster's own authority, in the folder `tls` of a member's data directory: it vouches for
+/// nodes and, by another key, for clients. Every member holds its private keys ([AuthorityKeys]),
+/// so every member can let others in.
+public final class CertificateAuthority {
+
+    /// Of the data directory.
+    public static final String FOLDER = "tls";
+
+    private static final Duration NODE_LIFE = Duration.ofDays(10 * 365);
+    private static final Duration CLIENT_LIFE = Duration.ofDays(5 * 365);
+
+    private static final String NODES = "ca";
+    private static final String CLIENTS = "clients";
+    private static final String SELF = "node";
+
+    /// What a member says to a new one. The last makes them count.
+    private static final List<String> SAID = List.of("ca.crt", "clients.crt", "node.crt");
+
+    private final Path folder;
+
+    private CertificateAuthority(Path folder) {
+        this.folder = folder;
+    }
+
+    public static boolean isIn(Path directory) {
+        return Files.exists(directory.resolve(FOLDER));
+    }
+
+    public static CertificateAuthority open(Path directory) {
+        return new CertificateAuthority(directory.resolve(FOLDER));
+    }
+
+    /// Whether this member can let others in.
+    public boolean hasKeys() {
+        return keys().areHere();
+    }
+
+    public AuthorityKeys keys() {
+        return new AuthorityKeys(folder);
+    }
+
+    private X509Certificate certificate(String name) throws IOException {
+        return PemFiles.certificates(folder.resolve(name + ".crt")).getFirst();
+    }
+
+    private CertificateIssuer issuer(String name) throws IOException {
+        var certificate = certificate(name);
+        return new CertificateIssuer(
+                certificate, PemFiles.key(folder.resolve(name + ".key"), certificate));
+    }
+
+    /// Makes one for a cluster. Whom an earlier one vouched for is still trusted.
+    public static CertificateAuthority found(Path directory) throws IOException {
+        var number = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        var files = new LinkedHashMap<String, String>();
+        try {
+            for (var name : List.of(NODES, CLIENTS)) {
+                var whom = name.equals(NODES) ? "nodes" : name;
+                var made = CertificateIssuer.make("Mainstay %s %s".formatted(number, whom));
+                var trusted = PemFiles.text(made.certificate());
+                if (isIn(directory)) {
+                    trusted += Files.readString(directory.resolve(FOLDER).resolve(name + ".crt"));
+                }
+                files.put(name + ".key", PemFiles.text(made.key()));
+                files.put(name + ".crt", trusted);
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException("no authority could be made: " + e.getMessage(), e);
+        }
+        if (isIn(directory)) {
+            open(directory).keys().write(files);
+            return open(directory);
+        }
+        return write(directory, files);
+    }
+
+    /// Writes all or nothing where there was no folder.
+    private static CertificateAuthority write(Path directory, Map<String, String> files)
+            throws IOException {
+        var folder = directory.resolve(FOLDER);
+        var into = isIn(directory) ? folder : directory.resolve(FOLDER + ".new");
+        if (!into.equals(folder)) {
+            DurableFiles.deleteTree(into);
+            PrivateFiles.createFolder(directory);
+            PrivateFiles.createFolder(into);
+            PemFiles.giveAway(into);
+        }
+        for (var file : files.entrySet()) {
+            PrivateFiles.replace(into.resolve(file.getKey()), file.getValue());
+        }
+        if (!into.equals(folder)) {
+            Files.move(into, folder, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.syncDirectory(directory);
+        }
+        return open(directory);
+    }
+
+    /// What a new member is told, by the names of the files: a certificate for its key, and those
+    /// of whom it can trust.
+    public Map<String, String> vouch(String node, String host, byte[] key) throws IOException {
+        try {
+            var owner = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(key));
+            return Map.of(
+                    SAID.get(0), Files.readString(folder.resolve(SAID.get(0))),
+                    SAID.get(1), Files.readString(folder.resolve(SAID.get(1))),
+                    SAID.get(2), chain(node, host, owner));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException("no certificate could be made: " + e.getMessage(), e);
+        }
+    }
+
+    public static KeyPair newKeys() throws IOException {
+        try {
+            return CertificateIssuer.newKeys();
+        } catch (GeneralSecurityException e) {
+            throw new IOException("no keys could be made: " + e.getMessage(), e);
+        }
+    }
+
+    /// Takes over what another member has said for this key.
+    public static CertificateAuthority adopt(
+            Path directory, Map<String, String> said, PrivateKey key) throws IOException {
+        if (!said.keySet().containsAll(SAID)) {
+            throw new IOException("the other node did not say what a new member needs");
+        }
+        var files = new LinkedHashMap<String, String>();
+        files.put(SELF + ".key", PemFiles.text(key));
+        SAID.forEach(name -> files.put(name, said.get(name)));
+        // Keys that were here belong to an earlier authority; the other members offer the newest.
+        Files.deleteIfExists(directory.resolve(FOLDER).resolve(NODES + ".key"));
+        // Whoever finds the key without it asks again.
+        Files.deleteIfExists(directory.resolve(FOLDER).resolve(SELF + ".crt"));
+        return write(directory, files);
+    }
+
+    /// Whether the node has a certificate of this authority for the name under which others reach
+    /// it.
+    public boolean isCertified(String host) throws IOException {
+        var certificate = folder.resolve(SELF + ".crt");
+        if (!Files.exists(certificate)) {
+            return false;
+        }
+        var known = PemFiles.certificates(certificate).getFirst();
+        var half = Instant.now().plus(NODE_LIFE.dividedBy(2));
+        return known.getNotAfter().toInstant().isAfter(half)
+                && names(known).contains(written(host))
+                && isBy(known, NODES);
+    }
+
+    private boolean isBy(X509Certificate certificate, String authority) throws IOException {
+        try {
+            certificate.verify(certificate(authority).getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    /// What the node shows, and whom it trusts. Without the authority's keys that is what it was
+    /// given.
+    public Tls.Pems certify(String node, String host) throws IOException {
+        var certificate = folder.resolve(SELF + ".crt");
+        var key = folder.resolve(SELF + ".key");
+        if (hasKeys() && !isCertified(host)) {
+            var keys = newKeys();
+            // Whoever finds only one of them makes both anew.
+            Files.deleteIfExists(certificate);
+            PrivateFiles.replace(key, PemFiles.text(keys.getPrivate()));
+            var said = vouch(node, host, keys.getPublic().getEncoded());
+            remember(said);
+            PrivateFiles.replace(certificate, Objects.requireNonNull(said.get("node.crt")));
+        }
+        if (!Files.exists(certificate)
+                || !names(PemFiles.certificates(certificate).getFirst()).contains(written(host))) {
+            throw new IOException(
+                    ("this node has no certificate for %s: start it with --join and --token, once,"
+                                    + " as a new member")
+                            .formatted(host));
+        }
+        return files();
+    }
+
+    /// Where the node's certificate and those that it trusts lie. Writes nothing.
+    public Tls.Pems files() {
+        return new Tls.Pems(
+                folder.resolve(SELF + ".crt"),
+                folder.resolve(SELF + ".key"),
+                folder.resolve(CLIENTS + ".crt"),
+                folder.resolve(NODES + ".crt"),
+                null,
+                revoked().path());
+    }
+
+    private String chain(String node, String host, PublicKey key)
+            throws GeneralSecurityException, IOException {
+        var hosts = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
+        if (!hosts.contains(host)) {
+            hosts.addFirst(host);
+        }
+        var nodes = issuer(NODES);
+        return PemFiles.text(nodes.node(node, key, NODE_LIFE, hosts))
+                + PemFiles.text(nodes.certificate());
+    }
+
+    /// As certificates give addresses back.
+    private static String written(String host) {
+        try {
+            return InetAddress.ofLiteral(host).getHostAddress();
+        } catch (IllegalArgumentException e) {
+            return host;
+        }
+    }
+
+    private static List<String> names(X509Certificate certificate) throws IOException {
+        try {
+            var names = certificate.getSubjectAlternativeNames();
+            return names == null
+                    ? List.of()
+                    : names.stream()
+                            .map(name -> String.valueOf(name.get(1)))
+                            .collect(Collectors.toList());
+        } catch (CertificateParsingException e) {
+            throw new IOException("cannot read a certificate: " + e.getMessage(), e);
+        }
+    }
+
+    /// Writes a client's certificate and key into a folder, and those of whom it can trust.
+    public void admit(String client, Path into) throws IOException {
+        try {
+            var made = issuer(CLIENTS).client(client, CLIENT_LIFE);
+            if (!Files.exists(into)) {
+                PrivateFiles.createFolder(into);
+                PemFiles.giveAway(into);
+            }
+            var key = into.resolve(client + ".key");
+            var certificate = into.resolve(client + ".crt");
+            var authority = into.resolve("ca.crt");
+            PrivateFiles.write(key, PemFiles.text(made.key()));
+            remember(PemFiles.text(made.certificate()));
+            Files.writeString(certificate, PemFiles.text(made.certificate()));
+            Files.writeString(authority, Files.readString(folder.resolve(NODES + ".crt")));
+            for (var file : List.of(key, certificate, authority)) {
+                PemFiles.giveAway(file);
+            }
+        } catch (GeneralSecurityException e) {
+            throw new IOException("no certificate could be made: " + e.getMessage(), e);
+        }
+    }
+
+    /// Keeps a copy of the certificate in what [#vouch] has said, by which it can be revoked when
+    /// its host is gone.
+    public void remember(Map<String, String> said) throws IOException {
+        remember(Objects.requireNonNull(said.get(SELF + ".crt")));
+    }
+
+    private void remember(String chain) throws IOException {
+        var bytes = chain.getBytes(StandardCharsets.US_ASCII);
+        try {
+            var issued = CertificateIssuer.parse(bytes);
+            // A host that joins says its name itself.
+            var whose = String.valueOf(Tls.commonName(new X509Certificate[] {issued}));
+            var name =
+                    "%.63s.%.8s.crt".formatted(whose.replaceAll("[^\\w@.-]", "_"), serial(issued));
+            PemFiles.keep(folder.resolve("issued"), name, bytes);
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot read a certificate: " + e.getMessage(), e);
+        }
+    }
+
+    private static String serial(X509Certificate certificate) {
+        return certificate.getSerialNumber().toString(16);
+    }
+
+    public RevokedFolder revoked() {
+        return new RevokedFolder(folder.resolve("revoked"));
+    }
+
+    /// Takes back the first certificate in a file, a client's or a node's, for good.
+    ///
+    /// @return whose it is
+    public String revoke(Path file) throws IOException {
+        var revoked = PemFiles.certificates(file).getFirst();
+        var own = folder.resolve(SELF + ".crt");
+        if (revoked.getBasicConstraints() >= 0) {
+            throw new IOException(
+                    file + " is an authority's certificate, not a client's or a node's");
+        }
+        if (Files.exists(own) && revoked.equals(PemFiles.certificates(own).getFirst())) {
+            throw new IOException(file + " is this node's own: it would shut itself out");
+        }
+        var by = isBy(revoked, NODES) ? NODES : CLIENTS;
+        if (!isBy(revoked, by)) {
+            throw new IOException(file + " was not made with the keys in " + folder);
+        }
+        try {
+            var list = PemFiles.text("X509 CRL", issuer(by).revoke(revoked));
+            revoked().write(serial(revoked) + ".crl", list.getBytes(StandardCharsets.US_ASCII));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("no list could be signed: " + e.getMessage(), e);
+        }
+        return String.valueOf(Tls.commonName(new X509Certificate[] {revoked}));
+    }
+
+    /// Lets one new member in, within a time.
+    public JoinToken token(Duration life) throws IOException {
+        try {
+            var name = JoinToken.PREFIX + HexFormat.of().toHexDigits(System.nanoTime());
+            // After a new authority was made, this node shows the old one's until it restarts.
+            var own = folder.resolve(SELF + ".crt");
+            var shown =
+                    Files.exists(own) ? PemFiles.certificates(own).getLast() : certificate(NODES);
+            return JoinToken.of(shown, issuer(CLIENTS).client(name, life));
+        } catch (GeneralSecurityException e) {
+            throw new IOException("no token could be made: " + e.getMessage(), e);
+        }
+    }
+
+    /// The number of the token that this is the certificate of; null if it is none of ours.
+    public @Nullable String token(X509Certificate shown) throws IOException {
+        var chain = new X509Certificate[] {shown};
+        return JoinToken.isShown(chain) && isBy(shown, CLIENTS)
+                ? String.valueOf(Tls.commonName(chain)).substring(JoinToken.PREFIX.length())
+                : null;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.mainstay.server.security;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/// Slows down who guesses: each failure from one address makes the next answer there wait longer,
+/// up to some seconds, until a minute has passed without. Any thread; whoever failed blocks.
+public final class LoginThrottle {
+
+    private static final int ADDRESSES_MAX = 10_000;
+    private static final long FIRST_MILLIS = 100;
+    private static final int DOUBLINGS_MAX = 5;
+    private static final long FORGOTTEN_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private record Failed(int times, long lastNanos) {}
+
+    /// The oldest go when there are too many. Guarded by itself.
+    private final Map<String, Failed> byAddress =
+            new LinkedHashMap<>(16, 0.75f, true) {
+
+                private static final long serialVersionUID = 1;
+
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, Failed> eldest) {
+                    return size() > ADDRESSES_MAX;
+                }
+            };
+
+    public void succeeded(String door, String user, String from, String method) {
+        Audit.signedOn(door, user, from, method);
+    }
+
+    /// Returns when the client may hear of it.
+    public void failed(String door, String user, String from, String why)
+            throws InterruptedException {
+        Audit.refused(door, user, from, why);
+        Thread.sleep(pauseMillis(from, System.nanoTime()));
+    }
+
+    long pauseMillis(String from, long now) {
+        synchronized (byAddress) {
+            var before = byAddress.get(from);
+            int times =
+                    before == null || now - before.lastNanos > FORGOTTEN_NANOS
+                            ? 0
+                            : Math.min(before.times + 1, DOUBLINGS_MAX);
+            byAddress.put(from, new Failed(times, now));
+            return FIRST_MILLIS << times;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.mainstay.server.security.hba;
+
+import java.net.InetAddress;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// One row of a `pg_hba.conf`: who may sign on from where, and how.
+///
+/// @param line where it begins in the file
+/// @param type `local`, `host`, `hostssl` and so on
+/// @param network null for `local`, which nobody is here
+/// @param error what is wrong with it; then only `line` says something
+public record HbaRule(
+        int line,
+        String type,
+        List<Word> databases,
+        List<Word> users,
+        @Nullable HbaAddress network,
+        String method,
+        Certificate certificate,
+        @Nullable String error) {
+
+    /// A name, or when it was not quoted perhaps a word with a meaning.
+    public record Word(String text, boolean isQuoted) {
+
+        boolean means(String keyword) {
+            return !isQuoted && text.equals(keyword);
+        }
+    }
+
+    /// What a client must show beside its password.
+    public enum Certificate {
+        NONE,
+        ANY,
+        OWN_NAME;
+
+        /// As `pg_hba_file_rules` has it.
+        public List<String> options() {
+            return switch (this) {
+                case NONE -> List.of();
+                case ANY -> List.of("clientcert=verify-ca");
+                case OWN_NAME -> List.of("clientcert=verify-full");
+            };
+        }
+    }
+
+    /// Who wants to sign on.
+    ///
+    /// @param hasRole whether the user is a member of the role of this name
+    public record Guest(
+            InetAddress address,
+            boolean isEncrypted,
+            String user,
+            String database,
+            Predicate<String> hasRole) {}
+
+    static HbaRule wrong(int line, String error) {
+        return new HbaRule(line, "", List.of(), List.of(), null, "", Certificate.NONE, error);
+    }
+
+    boolean isFor(Guest guest) {
+        boolean isRightDoor =
+                switch (type) {
+                    case "host", "hostnogssenc" -> true;
+                    case "hostssl" -> guest.isEncrypted;
+                    case "hostnossl" -> !guest.isEncrypted;
+                    default -> false;
+                };
+        return isRightDoor
+                && network != null
+                && network.contains(guest.address)
+                && databases.stream().anyMatch(word -> isDatabase(word, guest))
+                && users.stream().anyMatch(word -> isUser(word, guest));
+    }
+
+    private static boolean isDatabase(Word word, Guest guest) {
+        if (word.means("all")) {
+            return true;
+        }
+        if (word.means("sameuser")) {
+            return guest.database.equals(guest.user);
+        }
+        if (word.means("samerole") || word.means("samegroup")) {
+            return guest.hasRole.test(guest.database);
+        }
+        return !word.means("replication") && word.text.equals(guest.database);
+    }
+
+    private static boolean isUser(Word word, Guest guest) {
+        if (!word.isQuoted && word.text.startsWith("+")) {
+            return guest.hasRole.test(word.text.substring(1));
+        }
+        return word.means("all") || word.text.equals(guest.user);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.mainstay.server.sql;
+
+import dev.mainstay.sql.copy.CopySink;
+import dev.mainstay.sql.copy.CopySource;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.session.ResultColumn;
+import dev.mainstay.sql.session.SessionClient;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A client for statements whose success is all that counts.
+final class DiscardingClient implements SessionClient {
+
+    @Override
+    public void columns(List<ResultColumn> columns, short[] formats) {}
+
+    @Override
+    public void row(List<ResultColumn> columns, short[] formats, @Nullable Object[] values) {}
+
+    @Override
+    public void complete(String tag) {}
+
+    @Override
+    public void completeEmpty() {}
+
+    @Override
+    public void suspend() {}
+
+    @Override
+    public void tell(Notice notice) {}
+
+    @Override
+    public void terminate() {}
+
+    @Override
+    public void notifyLater() {}
+
+    @Override
+    public long position() {
+        return 0;
+    }
+
+    /// Nothing ever leaves.
+    @Override
+    public boolean rewind(long position) {
+        return true;
+    }
+
+    @Override
+    public CopySource copyIn(boolean isBinary, int columns) {
+        throw new UnsupportedOperationException("COPY");
+    }
+
+    @Override
+    public CopySink copyOut(boolean isBinary, int columns) {
+        throw new UnsupportedOperationException("COPY");
+    }
+}

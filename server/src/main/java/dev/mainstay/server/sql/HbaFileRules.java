@@ -1,0 +1,44 @@
+package dev.mainstay.server.sql;
+
+import dev.mainstay.server.security.hba.HbaFile;
+import dev.mainstay.server.security.hba.HbaRule;
+import dev.mainstay.server.security.hba.HbaRule.Word;
+import dev.mainstay.server.security.hba.HbaRules;
+import dev.mainstay.sql.service.Cluster.SignOnRule;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The rules for signing on as SQL shows them.
+final class HbaFileRules {
+
+    private HbaFileRules() {}
+
+    /// @param file null where the standard rules hold
+    static List<SignOnRule> of(@Nullable HbaFile file) {
+        var rules = file == null ? HbaRules.STANDARD : file.written();
+        return rules.rows().stream().map(HbaFileRules::shown).toList();
+    }
+
+    private static SignOnRule shown(HbaRule row) {
+        if (row.error() != null) {
+            return new SignOnRule(
+                    row.line(), null, null, null, null, null, null, null, row.error());
+        }
+        var network = row.network();
+        var options = row.certificate().options();
+        return new SignOnRule(
+                row.line(),
+                row.type(),
+                texts(row.databases()),
+                texts(row.users()),
+                network == null ? null : network.written(),
+                network == null ? null : network.netmask(),
+                row.method(),
+                options.isEmpty() ? null : options,
+                null);
+    }
+
+    private static List<String> texts(List<Word> words) {
+        return words.stream().map(Word::text).toList();
+    }
+}

@@ -1,0 +1,148 @@
+package dev.mainstay.server.sql;
+
+import dev.mainstay.server.kv.SqlUsers;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.StoredRoles;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// SQL's roles for the key-value API: reads them in the store, and changes them by statements.
+public final class SqlAccounts implements SqlUsers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SqlAccounts.class);
+
+    /// From microseconds since 2000.
+    private static final long MILLIS_BEFORE_2000 = 946_684_800_000L;
+
+    /// Null until SQL has begun. Volatile: written once, by the thread that starts the node.
+    private volatile @Nullable Sessions sessions;
+
+    void open(Sessions sessions) {
+        this.sessions = sessions;
+    }
+
+    @Override
+    public long epoch(ReadView view) {
+        return StoredRoles.epoch(view);
+    }
+
+    @Override
+    public Map<String, SqlUser> in(ReadView view) {
+        var users = new HashMap<String, SqlUser>();
+        StoredRoles.in(view).forEach((name, role) -> users.put(name, user(role)));
+        return users;
+    }
+
+    private static SqlUser user(Role role) {
+        var until = role.validUntil();
+        var secret = role.password();
+        return new SqlUser(
+                role.oid(),
+                role.isSuperuser(),
+                role.canLogin(),
+                secret == null ? "" : secret,
+                until == null ? Long.MAX_VALUE : until / 1_000 + MILLIS_BEFORE_2000);
+    }
+
+    @Override
+    public void create(String name, String secret) throws Refused {
+        var role = role(name);
+        if (role == null) {
+            run("CREATE ROLE " + quoted(name) + " LOGIN" + password(secret));
+        } else if (role.isSuperuser()) {
+            throw new Refused(Reason.IS_SUPERUSER);
+        } else if (!role.canLogin() || role.password() != null) {
+            throw new Refused(Reason.EXISTS);
+        } else if (!secret.isEmpty()) {
+            setPassword(name, secret);
+        }
+    }
+
+    @Override
+    public void setPassword(String name, String secret) throws Refused {
+        requireOrdinary(name);
+        run("ALTER ROLE " + quoted(name) + password(secret));
+    }
+
+    @Override
+    public void drop(String name) throws Refused {
+        requireOrdinary(name);
+        run("DROP ROLE IF EXISTS " + quoted(name));
+    }
+
+    private void requireOrdinary(String name) throws Refused {
+        var role = role(name);
+        if (role != null && role.isSuperuser()) {
+            throw new Refused(Reason.IS_SUPERUSER);
+        }
+    }
+
+    private @Nullable Role role(String name) throws Refused {
+        try {
+            return running().look().role(name);
+        } catch (SqlException e) {
+            throw refused(e);
+        }
+    }
+
+    private Sessions running() throws Refused {
+        var running = sessions;
+        if (running == null) {
+            throw new Refused(Reason.NOT_NOW);
+        }
+        return running;
+    }
+
+    private static String quoted(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    private static String password(String secret) {
+        return secret.isEmpty() ? "" : " PASSWORD '" + secret + "'";
+    }
+
+    /// Wherever the leader is.
+    private void run(String statement) throws Refused {
+        var running = running();
+        try {
+            var catalog = running.look();
+            var superuser = catalog.role(BuiltInObjects.SUPERUSER);
+            if (superuser == null) {
+                throw new Refused(Reason.NOT_NOW);
+            }
+            var login = new Login(superuser.name(), true, BuiltInObjects.DATABASE_NAME);
+            try (var session = running.open(login, new DiscardingClient())) {
+                session.begin(catalog, superuser, Map.of("ha.route", "leader"));
+                try {
+                    session.query(statement);
+                    session.sync();
+                } catch (SqlException e) {
+                    throw session.fail(e);
+                }
+            }
+        } catch (SqlException e) {
+            throw refused(e);
+        }
+    }
+
+    private static Refused refused(SqlException e) {
+        var reason =
+                switch (e.state()) {
+                    case DUPLICATE_OBJECT -> Reason.EXISTS;
+                    case DEPENDENT_OBJECTS_STILL_EXIST -> Reason.OWNS_OBJECTS;
+                    default -> Reason.NOT_NOW;
+                };
+        if (reason == Reason.NOT_NOW) {
+            LOG.warn("SQL's roles could not be changed: {}", e.getMessage());
+        }
+        return new Refused(reason);
+    }
+}

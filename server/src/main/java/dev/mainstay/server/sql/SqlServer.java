@@ -1,0 +1,394 @@
+package dev.mainstay.server.sql;
+
+import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.LeadershipOffer;
+import dev.mainstay.server.cluster.DigestCheck;
+import dev.mainstay.server.cluster.EventLog;
+import dev.mainstay.server.cluster.LogStatistics;
+import dev.mainstay.server.cluster.NodeCluster;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.pgwire.CancelForwarder;
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.hba.HbaFile;
+import dev.mainstay.server.sql.commit.AsyncCommitTracker;
+import dev.mainstay.server.sql.commit.GatewayStore;
+import dev.mainstay.server.sql.commit.LeaderWait;
+import dev.mainstay.server.sql.remote.LeaderLink;
+import dev.mainstay.server.sql.remote.RemoteSessionService;
+import dev.mainstay.server.transport.Halt;
+import dev.mainstay.server.trust.ConfiguredTls;
+import dev.mainstay.sql.IndexUpgrade;
+import dev.mainstay.sql.SqlEngine;
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.change.SlotStore;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.StoreDatabase;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// SQL on a node: the engine over the gateway, the port before it, and the upkeep that the leader
+/// owes to tables.
+public final class SqlServer implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
+    private static final int SESSIONS_MAX = 500;
+
+    /// With other members that are asked about their sessions.
+    private static final long PATIENCE_MILLIS = 1_000;
+
+    /// How much longer than a piece of what a dropped table left the others have the log for
+    /// themselves.
+    private static final int PAUSE_SHARE = 3;
+
+    private static final long TIDYING_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+
+    /// Nobody writes meanwhile.
+    private static final Duration HOLD_BACK = Duration.ofMillis(700);
+
+    private final Gateway gateway;
+    private final LeaderLink link;
+    private final FormatGate formats;
+    private final AsyncCommitTracker promises;
+    private final StoreDatabase database;
+    private final NodeCluster cluster;
+    private final EventLog chronicle;
+    private final DigestCheck comparison;
+    private final Sessions sessions;
+    private final PgPort port;
+    private final LeaderWait vacancy;
+    private final @Nullable HbaFile rules;
+
+    /// In which this node led when somebody looked last, or 0. One timer's thread only.
+    private long term;
+
+    /// Whether this node has checked the catalog. The thread of [#look] only.
+    private boolean isCatalogChecked;
+
+    private final IndexUpgrade indexUpgrade;
+
+    /// The thread that last ran [#indexUpgrade]. The thread of [#look] only.
+    private @Nullable Thread indexBuilder;
+
+    private SqlServer(
+            Gateway gateway,
+            LeaderLink link,
+            FormatGate formats,
+            AsyncCommitTracker promises,
+            StoreDatabase database,
+            NodeCluster cluster,
+            EventLog chronicle,
+            DigestCheck comparison,
+            Sessions sessions,
+            PgPort port,
+            LeaderWait vacancy,
+            @Nullable HbaFile rules) {
+        this.gateway = gateway;
+        this.link = link;
+        this.vacancy = vacancy;
+        this.formats = formats;
+        this.promises = promises;
+        this.database = database;
+        this.cluster = cluster;
+        this.chronicle = chronicle;
+        this.comparison = comparison;
+        this.sessions = sessions;
+        this.port = port;
+        this.rules = rules;
+        indexUpgrade = new IndexUpgrade(database, sessions, new DiscardingClient());
+    }
+
+    /// What sessions of nodes that do not lead need of the one that does.
+    ///
+    /// @param link to the leader, while that is another node
+    /// @param desk for the others, while it is this one
+    /// @param commitAwaited see [dev.mainstay.consensus.ReplicatedLog#commitAwaited]
+    /// @param silentMillis see [dev.mainstay.consensus.ReplicatedLog#leaderSilentMillis]
+    /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
+    /// @param renew see [dev.mainstay.consensus.ReplicatedLog#renew]
+    /// @param isCopying whether this node fetches the state of the leader
+    /// @param gauges of the log
+    public record Ties(
+            LeaderLink link,
+            RemoteSessionService desk,
+            Runnable commitAwaited,
+            LongSupplier silentMillis,
+            Supplier<LeadershipOffer> offer,
+            Runnable renew,
+            BooleanSupplier isCopying,
+            Supplier<Map<String, Double>> gauges) {}
+
+    public static SqlServer open(
+            NodeConfig config,
+            Identity identity,
+            Gateway gateway,
+            Ties ties,
+            Authenticators doorkeeper,
+            SqlAccounts accounts)
+            throws IOException {
+        var rules = doorkeeper.hostFile();
+        var formats = new FormatGate(gateway);
+        var promises = new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
+        var replica =
+                new GatewayStore(
+                        gateway, formats, ties.link, promises, config.limits().requestTimeout());
+        var database = new StoreDatabase(replica);
+        var chronicle = new EventLog(gateway, ties.silentMillis, ties.offer);
+        var comparison = new DigestCheck(gateway, ties.renew);
+        var log = new LogStatistics(ties.gauges, identity.currentDirectory(), replica.times());
+        var cluster = new NodeCluster(gateway, chronicle, comparison, log);
+        cluster.showRules(() -> HbaFileRules.of(rules));
+        cluster.joinWith(() -> ConfiguredTls.joinOptions(config));
+        var engine = new SqlEngine(database, cluster);
+        int number = CancelForwarder.number(identity.member());
+        var sessions =
+                new Sessions(
+                        database,
+                        new CatalogStore(identity.member().name()),
+                        engine,
+                        number,
+                        SESSIONS_MAX);
+        var answers = cluster.answers(replica.replay(), ties.isCopying, sessions::tell);
+        ties.desk.open(service(gateway, ties, replica, database, engine, answers));
+        cluster.askBy((member, question) ->
+                member.id().equals(identity.member())
+                        ? answers.apply(question)
+                        : ties.link.sessions(member, question, PATIENCE_MILLIS));
+        accounts.open(sessions);
+        var others = new CancelForwarder(gateway::membership, identity.member());
+        var port = openPort(config, sessions, doorkeeper, rules, others);
+        var vacancy =
+                new LeaderWait(
+                        gateway::standing, ties.silentMillis, config.raft().electionTimeout());
+        port.openAfter(replica::admit, vacancy::await);
+        return new SqlServer(
+                gateway,
+                ties.link,
+                formats,
+                promises,
+                database,
+                cluster,
+                chronicle,
+                comparison,
+                sessions,
+                port,
+                vacancy,
+                rules);
+    }
+
+    private static RemoteSessionService.Service service(
+            Gateway gateway,
+            Ties ties,
+            GatewayStore replica,
+            StoreDatabase database,
+            SqlEngine engine,
+            UnaryOperator<byte[]> answers) {
+        return new RemoteSessionService.Service(
+                database.locks(),
+                engine::count,
+                ties.commitAwaited,
+                () -> gateway.store().position().revision(),
+                replica::progress,
+                answers,
+                () -> replica.open(Recency.STRICT),
+                database::exported,
+                term -> {
+                    replica.awaitTerm(term);
+                    database.lockOwners().reclaimAll();
+                });
+    }
+
+    private static PgPort openPort(
+            NodeConfig config,
+            Sessions sessions,
+            Authenticators doorkeeper,
+            @Nullable HbaFile rules,
+            CancelForwarder others)
+            throws IOException {
+        return PgPort.open(
+                config.listen().host(),
+                config.listen().sqlPort(),
+                sessions,
+                others,
+                PgPort.Door.of(
+                        doorkeeper.tls(),
+                        config.security().isTlsRequired(),
+                        rules,
+                        doorkeeper.attempts()));
+    }
+
+    /// To be called often: idle clients hear soon that this node leads, or no longer. Never blocks.
+    public void announce() {
+        vacancy.look();
+        chronicle.sample();
+        link.followLeader();
+        port.renewLocks();
+        port.endLate(System.nanoTime());
+        long now = database.term();
+        if (now != term) {
+            term = now;
+            port.announceRole();
+        }
+    }
+
+    /// See [SqlWarmup#run].
+    public void rehearse(BooleanSupplier isEnding) {
+        SqlWarmup.run(sessions, isEnding);
+    }
+
+    /// Ends connections of those who would not be let in today.
+    public void lookAtGuests() {
+        port.look();
+    }
+
+    /// To be called now and then, by one thread that may block.
+    public void look() {
+        if (rules != null) {
+            rules.look();
+        }
+        var refusal = FormatGate.refusal(gateway.store());
+        if (refusal != null) {
+            Halt.now(refusal);
+        }
+        formats.advance(cluster::runningFormat);
+        cluster.look();
+        comparison.look();
+        promises.look();
+        oversee();
+        if (database.isStandby() || !formats.allows(Feature.SQL)) {
+            return;
+        }
+        try {
+            chronicle.look(settings());
+            limitSlots();
+            tidy();
+            repairCatalog();
+            upgradeIndexes();
+        } catch (SqlException e) {
+            LOG.debug("rows of dropped tables are deleted later", e);
+        }
+    }
+
+    private void oversee() {
+        try {
+            // Before anything that may fail.
+            database.replay().look();
+            long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
+            database.replay().delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
+            sessions.oversee();
+            if (!gateway.isStarting()) {
+                gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));
+            }
+        } catch (SqlException e) {
+            LOG.debug("sessions are looked after later", e);
+        }
+    }
+
+    /// Once is enough when no member is left that can damage the catalog.
+    private void repairCatalog() {
+        if (!isCatalogChecked && formats.allows(Feature.FENCED_LOCKS)) {
+            SqlEngine.repair(database, new CatalogStore()).forEach(LOG::warn);
+            isCatalogChecked = true;
+        }
+    }
+
+    /// A build can take minutes, so it has a thread of its own, which also pauses between tries.
+    private void upgradeIndexes() {
+        if ((indexBuilder == null || !indexBuilder.isAlive())
+                && formats.allows(Feature.MORE_KEY_TYPES)
+                && indexUpgrade.isNeeded()) {
+            indexBuilder =
+                    Thread.ofPlatform()
+                            .daemon()
+                            .name("index-upgrade")
+                            .start(() -> {
+                                try {
+                                    indexUpgrade.run(LOG::warn);
+                                } catch (SqlException e) {
+                                    LOG.debug("indexes are upgraded later", e);
+                                }
+                                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(5));
+                            });
+        }
+    }
+
+    private void limitSlots() {
+        long bytes = sessions.setting("max_slot_wal_keep_size") << 20;
+        long millis = TimeUnit.SECONDS.toMillis(sessions.setting("idle_replication_slot_timeout"));
+        for (var name : new SlotStore(database).limit(bytes, millis)) {
+            LOG.warn(
+                    "the replication slot {} is lost: it was too far behind, or idle for too long",
+                    name);
+        }
+    }
+
+    private void tidy() {
+        long begun = System.nanoTime();
+        long piece = begun;
+        while (database.tidy()) {
+            long now = System.nanoTime();
+            if (now - begun > TIDYING_NANOS_MAX) {
+                return;
+            }
+            LockSupport.parkNanos(PAUSE_SHARE * (now - piece));
+            piece = System.nanoTime();
+        }
+    }
+
+    /// What ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
+    private Map<String, String> settings() {
+        var settings = new TreeMap<String, String>();
+        for (var object : sessions.look().objects()) {
+            if (object instanceof RoleSettings known && known.role() == 0) {
+                var whose =
+                        switch (known.database()) {
+                            case RoleSettings.SYSTEM -> "";
+                            case 0 -> "for all roles: ";
+                            default -> "for the database: ";
+                        };
+                known.values().forEach((name, value) -> settings.put(whose + name, value));
+            }
+        }
+        return settings;
+    }
+
+    /// See [dev.mainstay.sql.txn.LeaderLocks#holdBack].
+    public Runnable holdBack() {
+        var release = database.locks().holdBack(HOLD_BACK);
+        try {
+            database.leaderSnapshots().prove();
+        } catch (SqlException e) {
+            LOG.debug("no majority has confirmed the leader before its switchover", e);
+        }
+        return release;
+    }
+
+    /// To be called once another node leads: transactions that are under way may still end.
+    public void drain() {
+        port.drain(sessions.drainTimeout());
+    }
+
+    @Override
+    public void close() {
+        port.close();
+        sessions.close();
+        promises.close();
+    }
+}

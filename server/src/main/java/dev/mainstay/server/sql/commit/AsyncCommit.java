@@ -1,0 +1,61 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
+import dev.mainstay.statemachine.command.Command.Commit;
+import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.TxnId;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
+/// A commit that returned before a majority had it. Written as a line of fields, to which further
+/// ones may be added.
+///
+/// @param micros when that was, since 1970
+record AsyncCommit(Author author, long micros, Commit command) {
+
+    private static final int FIELDS = 5;
+    private static final String BETWEEN = "\t";
+
+    TxnId id() {
+        return command.id();
+    }
+
+    String line() {
+        return String.join(
+                BETWEEN,
+                text(author.database()),
+                text(author.user()),
+                Integer.toString(author.processId()),
+                Long.toString(micros),
+                Base64.getEncoder().encodeToString(CommandCodec.encode(command)));
+    }
+
+    private static String text(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8);
+    }
+
+    /// Null for a line that was not written to its end.
+    static @Nullable AsyncCommit read(String line) {
+        var fields = line.split(BETWEEN, -1);
+        if (fields.length < FIELDS) {
+            return null;
+        }
+        try {
+            var author = new Author(name(fields[0]), name(fields[1]), Integer.parseInt(fields[2]));
+            var command = ByteBuffer.wrap(Base64.getDecoder().decode(fields[4]));
+            return CommandCodec.decode(command) instanceof Commit commit
+                    ? new AsyncCommit(author, Long.parseLong(fields[3]), commit)
+                    : null;
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static String name(String text) {
+        return URLDecoder.decode(text, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.consensus.GroupCommit;
+import dev.mainstay.consensus.ProposalFailure;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.ReplicatedStore.Answer;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.command.Verdict;
+
+/// What became of a command, in SQL's words.
+final class CommitVerdicts {
+
+    private CommitVerdicts() {}
+
+    static Answer answer(TxnId id, Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Applied(_, _, var result) -> answer(id, result.verdict());
+            case Outcome.NotApplied(ProposalFailure.Refused refused) ->
+                    throw refused(refused.reason());
+            case Outcome.NotApplied(ProposalFailure.Unknown _) -> throw unknown(id);
+        };
+    }
+
+    /// A part that is lost ends the transaction: without it the commit would fail.
+    static void staged(Outcome outcome) {
+        boolean isStored =
+                outcome instanceof Outcome.Applied(_, _, var result)
+                        && result.verdict() instanceof Verdict.Done;
+        if (!isStored) {
+            throw outcome instanceof Outcome.NotApplied(ProposalFailure.Refused refused)
+                    ? refused(refused.reason())
+                    : unavailable("a part of the transaction was lost");
+        }
+    }
+
+    private static Answer answer(TxnId id, Verdict verdict) {
+        return switch (verdict) {
+            case Verdict.Committed _, Verdict.Done _ -> Answer.COMMITTED;
+            case Verdict.Conflict _ -> Answer.CONFLICT;
+            case Verdict.Failed(Verdict.Failure failure, _)
+                    when failure == Verdict.Failure.REQUEST_TOO_LARGE ->
+                    throw new SqlException(
+                                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                                    "the transaction changes too much at once")
+                            .withDetail(
+                                    "The rows and index entries that one transaction replaces or"
+                                        + " deletes may take 64 MB, each counted with 200 bytes and"
+                                        + " six times its key.")
+                            .withHint("Change them in several transactions, or use TRUNCATE.");
+            case Verdict.Voided _ ->
+                    throw new SqlException(
+                                    SqlState.T_R_SERIALIZATION_FAILURE,
+                                    "could not serialize access because the transaction was given"
+                                            + " up")
+                            .withDetail(
+                                    "Its outcome was asked for, or its node had lost touch with"
+                                            + " the leader.");
+            case Verdict.Expired _ -> throw unknown(id);
+            case Verdict.Failed(Verdict.Failure failure, _)
+                    when failure == Verdict.Failure.PARTS_MISSING ->
+                    Answer.CONFLICT;
+            case Verdict.Failed(Verdict.Failure failure, _)
+                    when failure == Verdict.Failure.WRONG_TERM ->
+                    Answer.WRONG_TERM;
+            case Verdict.Failed _, Verdict.Postponed _, Verdict.Started _ ->
+                    throw new AssertionError("no verdict on a commit: " + verdict);
+        };
+    }
+
+    private static SqlException refused(ProposalFailure.Reason reason) {
+        return switch (reason) {
+            case DISK_FULL ->
+                    new SqlException(
+                            SqlState.DISK_FULL, "could not write: no space left on device");
+            case TOO_LARGE ->
+                    new SqlException(
+                                    SqlState.PROGRAM_LIMIT_EXCEEDED, "the transaction is too large")
+                            .withDetail(
+                                    "One row, or the ranges that a transaction relies on, may take %d MB in the log."
+                                            .formatted(GroupCommit.COMMAND_BYTES_MAX >> 20));
+            case QUEUE_FULL ->
+                    new SqlException(SqlState.CANNOT_CONNECT_NOW, "too many writes are waiting")
+                            .withDetail("The transaction was not carried out.")
+                            .withHint("Try again, with fewer large transactions at a time.");
+            case NOT_LEADER, NO_QUORUM, TIMED_OUT, SHUTTING_DOWN ->
+                    unavailable("the transaction was not carried out: " + reason);
+        };
+    }
+
+    static SqlException unavailable(String reason) {
+        return new SqlException(
+                        SqlState.CANNOT_CONNECT_NOW,
+                        "the database system has no leader that can be reached")
+                .withDetail(reason);
+    }
+
+    /// Never 40001: whoever tries again might do it twice.
+    static SqlException unknown(TxnId id) {
+        return new SqlException(
+                        SqlState.TRANSACTION_RESOLUTION_UNKNOWN,
+                        "the outcome of the transaction is not known")
+                .withDetail("Transaction %s may have been committed.".formatted(id))
+                .withHint("SELECT pg_xact_status('%s') tells.".formatted(id));
+    }
+}

@@ -1,0 +1,490 @@
+package dev.mainstay.server.sql.commit;
+
+import static dev.mainstay.server.sql.commit.CommitVerdicts.answer;
+import static dev.mainstay.server.sql.commit.CommitVerdicts.staged;
+import static dev.mainstay.server.sql.commit.CommitVerdicts.unavailable;
+import static dev.mainstay.server.sql.commit.CommitVerdicts.unknown;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.server.gateway.Readiness;
+import dev.mainstay.server.sql.remote.LeaderLink;
+import dev.mainstay.server.sql.remote.MemberProgress;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.CommitCommands;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.ReplayControl;
+import dev.mainstay.sql.txn.ReplicatedStore;
+import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
+import dev.mainstay.sql.txn.SyncStandbyRule;
+import dev.mainstay.sql.txn.TransactionStatus;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One database as its [Gateway] shows it, in the blocking form that SQL needs.
+public final class GatewayStore implements ReplicatedStore {
+
+    private static final long RETRY_NANOS = 5_000_000;
+    private static final long LOOK_NANOS = 1_000_000;
+
+    /// Half of the shortest time that libpq gives a host.
+    private static final long GUEST_NANOS = 1_000_000_000;
+
+    private static final long CATCH_UP_NANOS = 500_000_000;
+
+    private static final long IMPORT_MILLIS = 3_000;
+
+    private static final int PARTS_IN_FLIGHT = 4;
+
+    private final Gateway gateway;
+    private final FormatGate formats;
+    private final long timeoutNanos;
+
+    private final CommitTimes times = new CommitTimes();
+
+    private final LeaderViews leaderStates;
+
+    private final LeaderLink link;
+    private final StandbyWait copies;
+    private final AsyncCommitTracker promises;
+    private final LockRecovery recovery;
+    private final ReplayControl replay = new ReplayControl(this::open, this::mustGoOn);
+
+    /// @param link to the SQL of whoever leads
+    /// @param timeout how long a statement waits for a leader or a majority
+    public GatewayStore(
+            Gateway gateway,
+            FormatGate formats,
+            LeaderLink link,
+            AsyncCommitTracker promises,
+            Duration timeout) {
+        this.link = link;
+        this.promises = promises;
+        copies = new StandbyWait(gateway, link);
+        leaderStates = new LeaderViews(gateway, link, this::awaitLeader);
+        this.gateway = gateway;
+        this.formats = formats;
+        this.timeoutNanos = timeout.toNanos();
+        recovery = new LockRecovery(gateway, formats, link);
+        link.attach(recovery::known);
+    }
+
+    /// What queries stay at takes the space of what has changed since.
+    private boolean mustGoOn() {
+        return term() != 0 || gateway.isDiskFull() || gateway.isDeviant();
+    }
+
+    @Override
+    public ReplayControl replay() {
+        return replay;
+    }
+
+    @Override
+    public ReadView open(Recency recency) {
+        var paused = recency.mode() == Recency.Mode.LOCAL ? replay.view() : null;
+        if (paused != null) {
+            if (Long.compareUnsigned(paused.position().lsn(), recency.lsn()) >= 0) {
+                return paused;
+            }
+            paused.close();
+        }
+        awaitPosition(recency.lsn());
+        switch (recency.mode()) {
+            case STRICT -> awaitStrict();
+            case BOUNDED -> {
+                var elsewhere = leaderStates.instead(recency);
+                if (elsewhere != null) {
+                    return elsewhere;
+                }
+                awaitFresh(recency);
+            }
+            case SESSION, LOCAL -> {}
+        }
+        return open();
+    }
+
+    @Override
+    public @Nullable ReadView exportedElsewhere(String name) {
+        var self = gateway.standing().self();
+        for (var member : gateway.membership().members()) {
+            var view = member.id().equals(self) ? null : link.exported(member, name, IMPORT_MILLIS);
+            if (view != null) {
+                try {
+                    awaitPosition(view.position().lsn());
+                    return view;
+                } catch (RuntimeException e) {
+                    view.close();
+                    throw e;
+                }
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void tryCatchUp() {
+        if (gateway.standing().leader() == null) {
+            return;
+        }
+        try {
+            await(ready -> gateway.whenStrict(System.nanoTime() + CATCH_UP_NANOS, ready));
+        } catch (SqlException _) {
+            // The caller makes do with what this node has.
+        }
+    }
+
+    private void awaitStrict() {
+        await(ready -> gateway.whenStrict(deadline(), ready));
+    }
+
+    private void awaitFresh(Recency recency) {
+        if (!leaderStates.isFresh(recency)) {
+            await(ready -> gateway.whenFresh(recency.staleMillis(), deadline(), ready));
+        }
+    }
+
+    /// Waiting would be in vain, and keep the client from the nodes that serve.
+    private void checkReach() {
+        if (gateway.isCutOff()) {
+            throw unavailable(
+                    "this node was the leader, and no majority of the members answers it");
+        }
+    }
+
+    private void await(Consumer<Consumer<Readiness>> question) {
+        checkReach();
+        var ready = new BlockingReply<Readiness>();
+        question.accept(ready);
+        switch (take(() -> ready.take(this::checkReach))) {
+            case Readiness.Ready _ -> {}
+            case Readiness.NoLeader(var reason) -> throw unavailable(reason);
+            case Readiness.TooSlow _ -> throw unavailable("this node lags behind its leader");
+        }
+    }
+
+    private void awaitPosition(long lsn) {
+        if (Long.compareUnsigned(lsn(), lsn) >= 0) {
+            return;
+        }
+        long deadline = deadline();
+        while (Long.compareUnsigned(lsn(), lsn) < 0) {
+            if (deadline - System.nanoTime() < 0) {
+                throw new SqlException(
+                                SqlState.QUERY_CANCELED,
+                                "timed out while waiting for target LSN " + shown(lsn))
+                        .withDetail("This node has replayed up to " + shown(lsn()) + ".");
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+    }
+
+    private static String shown(long lsn) {
+        return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
+    }
+
+    @Override
+    public Feed feed() {
+        return gateway.feed();
+    }
+
+    @Override
+    public long lsn() {
+        return gateway.store().position().lsn();
+    }
+
+    public CommitTimes times() {
+        return times;
+    }
+
+    @Override
+    public ReadView open() {
+        if (gateway.isDeviant()) {
+            throw new SqlException(
+                            SqlState.CANNOT_CONNECT_NOW, "the database system is in recovery mode")
+                    .withDetail("This node did not hold what the others hold, and starts anew.");
+        }
+        awaitStart(deadline());
+        return gateway.store().openReadView();
+    }
+
+    /// For whoever connects. Drivers try one host after the other: a node that is starting must not
+    /// keep them from those that serve.
+    public void admit() {
+        if (gateway.isStarting()
+                && !gateway.standing().isLeader()
+                && gateway.membership().voters().size() != 1) {
+            awaitStart(System.nanoTime() + GUEST_NANOS);
+        }
+    }
+
+    private void awaitStart(long deadline) {
+        while (gateway.isStarting()) {
+            if (deadline - System.nanoTime() < 0) {
+                throw new SqlException(
+                                SqlState.CANNOT_CONNECT_NOW, "the database system is starting up")
+                        .withDetail("This node has not caught up with the others yet.");
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    @Override
+    public byte @Nullable [] record(byte[] key) {
+        return gateway.store().record(key);
+    }
+
+    @Override
+    public boolean hasLasted(byte[] key, long revision) {
+        return gateway.store().hasLasted(key, revision);
+    }
+
+    @Override
+    public long sizeOf(byte[] from, byte[] to) {
+        return gateway.store().sizeOf(from, to);
+    }
+
+    /// Waits for the number that the log gives to this node's life, which begins its ids.
+    @Override
+    public long newId() {
+        long deadline = deadline();
+        for (var id = gateway.newId(); ; id = gateway.newId()) {
+            if (id.isMadeByNode()) {
+                return id.low();
+            }
+            if (deadline - System.nanoTime() < 0) {
+                throw unavailable("this node has just started");
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    @Override
+    public long term() {
+        return gateway.leadingTerm();
+    }
+
+    @Override
+    public @Nullable TransactionStatus status(TxnId id) {
+        return TransactionStatus.of(gateway.store().verdict(id));
+    }
+
+    @Override
+    public long termBefore(long term) {
+        return gateway.termBefore(term);
+    }
+
+    @Override
+    public void awaitReclaims(long term) {
+        recovery.askOthers(term);
+    }
+
+    /// Waits until this node knows the leader of a term, and that its older locks are lost.
+    public void awaitTerm(long term) {
+        recovery.awaitTerm(term);
+    }
+
+    @Override
+    public boolean remembersOutcomesSince(long revision) {
+        try (var view = gateway.store().openReadView()) {
+            return revision >= view.outcomeFloor();
+        }
+    }
+
+    @Override
+    public LockOwner placeElsewhere(int session) {
+        return link.place(awaitLeader(), session, this::awaitRevision);
+    }
+
+    @Override
+    public List<Integer> blockersElsewhere(int session) {
+        return recovery.blockers(session);
+    }
+
+    @Override
+    public byte[] countElsewhere(byte[] question) {
+        return link.count(awaitLeader(), question);
+    }
+
+    @Override
+    public boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn) {
+        return this.copies.await(copies, goesOn);
+    }
+
+    @Override
+    public void waitedForCopies(long nanos) {
+        times.extraSync.add(nanos);
+    }
+
+    /// How far this member is, for others whose commits wait for it.
+    public MemberProgress progress(long flushed, long applied) {
+        var reached = StandbyWait.own(gateway, flushed, applied);
+        var shown = replay.position();
+        return shown == null
+                ? reached
+                : new MemberProgress(reached.flushed(), Math.min(reached.applied(), shown.index()));
+    }
+
+    /// [LockOwner.LostException] once it is this node.
+    private Member awaitLeader() {
+        long deadline = deadline();
+        while (true) {
+            if (term() != 0) {
+                throw new LockOwner.LostException();
+            }
+            var standing = gateway.standing();
+            var leader = standing.leader();
+            if (leader != null && !leader.equals(standing.self())) {
+                var member = gateway.membership().find(leader);
+                if (member.isPresent()) {
+                    return member.get();
+                }
+            }
+            checkReach();
+            if (deadline - System.nanoTime() < 0) {
+                throw unavailable("no leader is known");
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    private void awaitRevision(long revision) {
+        long began = System.nanoTime();
+        while (gateway.store().position().revision() < revision) {
+            if (System.nanoTime() - began > timeoutNanos) {
+                throw unavailable("this node lags behind its leader");
+            }
+            PollBackoff.pause(began);
+        }
+    }
+
+    @Override
+    public void catchUp() {
+        var committed = gateway.standing().committed();
+        long began = System.nanoTime();
+        while (gateway.standing().applied().compareTo(committed) < 0) {
+            PollBackoff.pause(began);
+        }
+    }
+
+    @Override
+    public @Nullable TransactionStatus annul(TxnId id) {
+        var answer = new BlockingReply<Outcome>();
+        gateway.write(new Command.VoidTxn(id, gateway.since()), deadline(), answer);
+        return switch (take(answer::take)) {
+            case Outcome.Applied(_, _, var result) -> TransactionStatus.of(result.verdict());
+            case Outcome.NotApplied(var lost) -> throw unavailable("nobody decides now: " + lost);
+        };
+    }
+
+    @Override
+    public Answer commitForClient(Effects effects) {
+        checkReach();
+        awaitFormat();
+        var id = effects.id();
+        var commands = CommitCommands.of(effects, gateway.since(), this::newId);
+        stage(commands.subList(0, commands.size() - 1), effects);
+        long begin = System.nanoTime();
+        var decided = new BlockingReply<Outcome>();
+        gateway.write(commands.getLast(), deadline(effects), decided);
+        var outcome = last(decided, id);
+        times.commit.add(System.nanoTime() - begin);
+        return answer(id, outcome);
+    }
+
+    /// Sends the parts of a large one side by side, a few at a time: all clients share one queue.
+    private void stage(List<Command> parts, Effects effects) {
+        var outcomes = new ArrayBlockingQueue<Outcome>(PARTS_IN_FLIGHT);
+        int sent = 0;
+        int last = parts.size();
+        for (int answered = 0; answered < last; answered++) {
+            for (; sent < Math.min(last, answered + PARTS_IN_FLIGHT); sent++) {
+                gateway.write(parts.get(sent), deadline(effects), outcomes::add);
+            }
+            staged(take(outcomes::take));
+        }
+    }
+
+    @Override
+    public @Nullable Answer commitEarly(
+            Effects effects, Author author, Consumer<TransactionStatus> over) {
+        checkReach();
+        awaitFormat();
+        var id = effects.id();
+        var commands = CommitCommands.of(effects, gateway.since(), this::newId);
+        if (!(commands.getFirst() instanceof Command.Commit command)) {
+            throw new IllegalArgumentException("too large to be promised");
+        }
+        try {
+            var outcome =
+                    promises.write(
+                            command, author, deadline(), () -> term() == command.lockTerm(), over);
+            return outcome == null ? null : answer(id, outcome);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unknown(id);
+        }
+    }
+
+    /// Whoever is sent away now does not know what became of it.
+    private static Outcome last(BlockingReply<Outcome> decided, TxnId id) {
+        try {
+            return decided.take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unknown(id);
+        }
+    }
+
+    @Override
+    public boolean allows(Feature feature) {
+        return formats.allows(feature);
+    }
+
+    @Override
+    public void awaitFormat() {
+        long deadline = deadline();
+        while (!allows(Feature.SQL)) {
+            if (deadline - System.nanoTime() < 0) {
+                throw unavailable("a member of the cluster runs an older version, without SQL");
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    private long deadline() {
+        return System.nanoTime() + timeoutNanos;
+    }
+
+    private long deadline(Effects effects) {
+        long millis = effects.timeoutMillis();
+        return millis == 0 ? deadline() : System.nanoTime() + Duration.ofMillis(millis).toNanos();
+    }
+
+    private interface Answers<T> {
+        T take() throws InterruptedException;
+    }
+
+    private static <T> T take(Answers<T> answer) {
+        try {
+            return answer.take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SqlException(
+                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.gateway.FormatGate;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.sql.remote.LeaderLink;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/// The grace period of a new leader: it asks each member to reclaim the locks of its sessions, and
+/// grants no other lock until they are done. Blocking, any thread.
+final class LockRecovery {
+    /// How long a member may take to show that it lives. After a switchover all members are
+    /// expected to; after a failure one of them does not, and every writer waits for it.
+    private static final long SWITCHOVER_MILLIS = 1_500;
+
+    private static final long FAILOVER_MILLIS = 100;
+
+    /// How long a member that lives may take to reclaim its locks.
+    private static final long RECLAIM_MILLIS = 5_000;
+
+    private final Gateway gateway;
+    private final FormatGate formats;
+    private final LeaderLink link;
+
+    LockRecovery(Gateway gateway, FormatGate formats, LeaderLink link) {
+        this.formats = formats;
+        this.gateway = gateway;
+        this.link = link;
+    }
+
+    LeaderLink.Known known() {
+        var now = gateway.standing();
+        return new LeaderLink.Known(
+                now.leader(),
+                now.term(),
+                gateway.store().position().revision(),
+                formats.allows(Feature.FENCED_LOCKS));
+    }
+
+    /// On the new leader.
+    void askOthers(long term) {
+        link.followLeader();
+        if (!formats.allows(Feature.FENCED_LOCKS)) {
+            return;
+        }
+        var self = gateway.standing().self();
+        long patience = gateway.offer().isSwitchoverTo(term) ? SWITCHOVER_MILLIS : FAILOVER_MILLIS;
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var member : gateway.membership().members()) {
+                if (!member.id().equals(self)) {
+                    threads.execute(() -> ask(member, term, patience));
+                }
+            }
+        }
+    }
+
+    private void ask(Member member, long term, long patience) {
+        try {
+            var _ = link.progress(member, 0, 0, patience);
+            link.recover(member, term, RECLAIM_MILLIS);
+        } catch (LostException | SqlException _) {
+            // Its sessions can still reclaim what nobody else takes.
+        }
+    }
+
+    /// On a member that is asked: waits until it knows the leader of this term.
+    void awaitTerm(long term) {
+        long began = System.nanoTime();
+        while (System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(RECLAIM_MILLIS)) {
+            var now = gateway.standing();
+            if (now.term() > term || (now.term() == term && now.leader() != null)) {
+                break;
+            }
+            PollBackoff.pause(began);
+        }
+        link.followLeader();
+    }
+
+    /// The sessions that a session waits for, as the leader knows them.
+    List<Integer> blockers(int session) {
+        var id = gateway.standing().leader();
+        var leader = id == null ? null : gateway.membership().find(id).orElse(null);
+        return leader == null || !formats.allows(Feature.FENCED_LOCKS)
+                ? List.of()
+                : link.blockers(leader, session);
+    }
+}

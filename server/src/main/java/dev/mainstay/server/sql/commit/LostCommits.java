@@ -1,0 +1,138 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.sql.service.Cluster.Change;
+import dev.mainstay.sql.service.Cluster.LostCommit;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import dev.mainstay.statemachine.command.Command.Write;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The commits that changes of leaders took, in replicated settings `lost.<time>.<number>`: the
+/// first line says who had promised them and when that was noticed, the others have one each.
+public final class LostCommits {
+
+    private static final String PREFIX = "lost.";
+    private static final String BETWEEN = "\t";
+    private static final String UNKNOWN = "unknown";
+    private static final int REVISION_BYTES = 8;
+    private static final int PART_BYTES = 200_000;
+    private static final int PARTS_MAX = 100;
+    private static final long EPOCH_MICROS = 946_684_800_000_000L;
+
+    private LostCommits() {}
+
+    /// A setting and what it tells of.
+    record Part(PutSetting command, List<AsyncCommitTracker.Open> told) {}
+
+    static List<Part> parts(Gateway gateway, List<AsyncCommitTracker.Open> lost) {
+        var parts = new ArrayList<Part>();
+        var told = new ArrayList<AsyncCommitTracker.Open>();
+        var head = gateway.standing().self().name() + BETWEEN + micros() + "\n";
+        var text = new StringBuilder(head);
+        for (var open : lost) {
+            var line = open.promise().line() + BETWEEN + (open.isCertain() ? "" : UNKNOWN) + "\n";
+            if (!told.isEmpty() && text.length() + line.length() > PART_BYTES) {
+                parts.add(part(gateway, parts.size(), text, told));
+                text = new StringBuilder(head);
+                told = new ArrayList<>();
+            }
+            text.append(line);
+            told.add(open);
+        }
+        if (!told.isEmpty()) {
+            parts.add(part(gateway, parts.size(), text, told));
+        }
+        return parts;
+    }
+
+    private static long micros() {
+        return System.currentTimeMillis() * 1_000;
+    }
+
+    private static Part part(
+            Gateway gateway, int number, StringBuilder text, List<AsyncCommitTracker.Open> told) {
+        var id = gateway.newId();
+        // Two nodes may notice something at the same time.
+        var name = name(micros()) + "." + HexFormat.of().toHexDigits(id.low()) + "." + number;
+        var value = text.toString().getBytes(StandardCharsets.UTF_8);
+        return new Part(new PutSetting(id, gateway.since(), name, value, null), told);
+    }
+
+    private static String name(long micros) {
+        return PREFIX + HexFormat.of().toHexDigits(micros);
+    }
+
+    /// What deletes those that nobody needs to know any more.
+    static List<PutSetting> old(Gateway gateway) {
+        var old = new ArrayList<PutSetting>();
+        try (var view = gateway.store().openReadView()) {
+            var stored = view.settings(PREFIX);
+            var first = name(micros() - LostCommit.KEPT_MICROS);
+            for (int i = 0; i < stored.size(); i++) {
+                var name = stored.get(i).name();
+                if (i < stored.size() - PARTS_MAX || name.compareTo(first) < 0) {
+                    old.add(new PutSetting(gateway.newId(), gateway.since(), name, null, null));
+                }
+            }
+        }
+        return old;
+    }
+
+    /// Oldest first.
+    public static List<LostCommit> all(Gateway gateway) {
+        var all = new ArrayList<LostCommit>();
+        try (var view = gateway.store().openReadView()) {
+            for (var stored : view.settings(PREFIX)) {
+                var lines = new String(stored.value(), StandardCharsets.UTF_8).lines().toList();
+                var head = lines.getFirst().split(BETWEEN, -1);
+                for (var line : lines.subList(1, lines.size())) {
+                    var known = read(gateway, head[0], Long.parseLong(head[1]), line);
+                    if (known != null) {
+                        all.add(known);
+                    }
+                }
+            }
+        }
+        return all;
+    }
+
+    private static @Nullable LostCommit read(
+            Gateway gateway, String member, long noticed, String line) {
+        var promise = AsyncCommit.read(line);
+        return promise == null
+                ? null
+                : new LostCommit(
+                        promise.id().low(),
+                        member,
+                        promise.command().lockTerm(),
+                        promise.author().database(),
+                        promise.author().user(),
+                        promise.author().processId(),
+                        promise.micros() - EPOCH_MICROS,
+                        noticed - EPOCH_MICROS,
+                        !line.endsWith(BETWEEN + UNKNOWN),
+                        promise.command().writes().stream()
+                                .map(write -> change(gateway, write))
+                                .toList());
+    }
+
+    private static Change change(Gateway gateway, Write write) {
+        var key = write.key().bytes();
+        return switch (write) {
+            case Write.Put(_, var row) -> new Change(key, row, false);
+            case Write.Delete _ -> {
+                var present = gateway.store().record(key);
+                var row =
+                        present == null
+                                ? null
+                                : Arrays.copyOfRange(present, REVISION_BYTES, present.length);
+                yield new Change(key, row, true);
+            }
+        };
+    }
+}

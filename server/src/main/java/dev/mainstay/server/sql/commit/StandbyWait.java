@@ -1,0 +1,205 @@
+package dev.mainstay.server.sql.commit;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.sql.remote.LeaderLink;
+import dev.mainstay.server.sql.remote.MemberProgress;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.SyncStandbyRule;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+
+/// Which members have what was committed, for commits that wait for more than the majority. Each
+/// member is asked one question at a time, for all who wait. Any thread.
+final class StandbyWait {
+
+    private static final long LOOK_MILLIS = 20;
+    private static final long GLANCE_NANOS = 300_000;
+    private static final long PATIENCE_NANOS = 500_000_000;
+
+    /// After so long FIRST goes on to the next name: the connection to one that hangs, or is cut
+    /// off, does not break. Well above the time for which the other side holds its answer back.
+    private static final long SILENCE_MILLIS = 1_500;
+
+    private final Gateway gateway;
+    private final LeaderLink link;
+    private final ReentrantLock monitor = new ReentrantLock();
+    private final Condition news = monitor.newCondition();
+
+    /// Guarded by `monitor`, like their fields.
+    private final Map<MemberId, Watched> watched = new HashMap<>();
+
+    private static final class Watched {
+
+        private MemberProgress reached = MemberProgress.NONE;
+        private boolean isSilent;
+        private boolean isAsked;
+        private long wantedFlushed;
+        private long wantedApplied;
+
+        private boolean isBehind() {
+            return reached.flushed() < wantedFlushed || reached.applied() < wantedApplied;
+        }
+    }
+
+    StandbyWait(Gateway gateway, LeaderLink link) {
+        this.gateway = gateway;
+        this.link = link;
+    }
+
+    /// As other members may ask it of this one. Only what it knows to be committed counts as
+    /// flushed: an old leader may have other entries there.
+    static MemberProgress own(Gateway gateway, long flushed, long applied) {
+        long end = System.nanoTime() + PATIENCE_NANOS;
+        while (true) {
+            var now = own(gateway);
+            boolean isReached = now.flushed() >= flushed && now.applied() >= applied;
+            if (isReached || System.nanoTime() - end >= 0) {
+                return now;
+            }
+            LockSupport.parkNanos(GLANCE_NANOS);
+        }
+    }
+
+    private static MemberProgress own(Gateway gateway) {
+        var standing = gateway.standing();
+        return new MemberProgress(
+                Math.min(standing.flushed().value(), standing.committed().value()),
+                standing.applied().value());
+    }
+
+    /// See [dev.mainstay.sql.txn.Database#awaitCopies].
+    boolean await(SyncStandbyRule copies, BooleanSupplier goesOn) {
+        long index = gateway.store().position().index();
+        while (true) {
+            monitor.lock();
+            try {
+                if (isMet(copies, index)) {
+                    return true;
+                }
+                var _ = news.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            } finally {
+                monitor.unlock();
+            }
+            if (!goesOn.getAsBoolean()) {
+                return false;
+            }
+        }
+    }
+
+    private boolean isMet(SyncStandbyRule copies, long index) {
+        var membership = gateway.membership();
+        if (copies.count() == 0) {
+            var voters = membership.voters();
+            long have = voters.stream().filter(voter -> has(voter, index, true)).count();
+            return have > voters.size() / 2;
+        }
+        var leader = gateway.standing().leader();
+        // One without a vote may be named, too.
+        var named =
+                membership.members().stream()
+                        .filter(member -> !member.id().equals(leader))
+                        .filter(member -> copies.priorities().applyAsInt(member.id().name()) > 0)
+                        .sorted(
+                                Comparator.comparingInt(member ->
+                                        copies.priorities().applyAsInt(member.id().name())))
+                        .toList();
+        // All are asked, so that it is known who answers.
+        var having = named.stream().filter(voter -> has(voter, index, copies.isApplied())).toList();
+        return copies.isAny()
+                ? having.size() >= copies.count()
+                : haveFirst(copies.count(), named, having);
+    }
+
+    private boolean haveFirst(int count, List<Member> named, List<Member> having) {
+        int found = 0;
+        for (var member : named) {
+            if (having.contains(member)) {
+                found++;
+                if (found == count) {
+                    return true;
+                }
+            } else if (!isSilent(member)) {
+                return false;
+            }
+        }
+        return false;
+    }
+
+    private boolean isSilent(Member member) {
+        var known = watched.get(member.id());
+        return known != null && known.isSilent;
+    }
+
+    /// False also while it is asked.
+    private boolean has(Member member, long index, boolean isApplied) {
+        if (member.id().equals(gateway.standing().self())) {
+            var own = own(gateway);
+            return (isApplied ? own.applied() : own.flushed()) >= index;
+        }
+        var known = watched.computeIfAbsent(member.id(), _ -> new Watched());
+        if ((isApplied ? known.reached.applied() : known.reached.flushed()) >= index) {
+            return true;
+        }
+        if (isApplied) {
+            known.wantedApplied = Math.max(known.wantedApplied, index);
+        } else {
+            known.wantedFlushed = Math.max(known.wantedFlushed, index);
+        }
+        if (!known.isAsked) {
+            known.isAsked = true;
+            Thread.ofVirtual().name("sql-copies").start(() -> ask(member, known));
+        }
+        return false;
+    }
+
+    private void ask(Member member, Watched known) {
+        boolean isMore = true;
+        while (isMore) {
+            var answer = progress(member, known);
+            boolean isAnswered = !answer.equals(MemberProgress.NONE);
+            monitor.lock();
+            try {
+                known.isSilent = !isAnswered;
+                if (isAnswered) {
+                    known.reached = answer;
+                }
+                // Whoever still waits for one that is silent asks again.
+                isMore = isAnswered && known.isBehind();
+                known.isAsked = isMore;
+                news.signalAll();
+            } finally {
+                monitor.unlock();
+            }
+        }
+    }
+
+    private MemberProgress progress(Member member, Watched known) {
+        long flushed;
+        long applied;
+        monitor.lock();
+        try {
+            flushed = known.wantedFlushed;
+            applied = known.wantedApplied;
+        } finally {
+            monitor.unlock();
+        }
+        try {
+            return link.progress(member, flushed, applied, SILENCE_MILLIS);
+        } catch (LostException | SqlException _) {
+            return MemberProgress.NONE;
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package dev.mainstay.server.sql.remote;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.server.sql.remote.LinkProtocol.Fate;
+import dev.mainstay.server.sql.remote.LinkProtocol.Op;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.sql.txn.lock.LockOwner.Tenure;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ClientResponseObserver;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Questions to one leader, and their answers. Once it is broken it stays so.
+final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
+
+    /// See [#retire].
+    private static final long RETIREMENT_SECONDS = 2;
+
+    private final long group;
+    private final long term;
+    private final TxnId lease;
+    private final Member leader;
+    private final Executor eventLoop;
+    private final AtomicLong numbers = new AtomicLong();
+    private final Map<Long, CompletableFuture<Answer>> open = new ConcurrentHashMap<>();
+
+    /// Set before the stream is given to anybody.
+    private @Nullable OutgoingMessages questions;
+
+    private @Nullable ClientCallStreamObserver<byte[]> call;
+
+    /// Volatile: written by the event loop and by whoever cuts it.
+    private volatile boolean isBroken;
+
+    /// See [Tenure]. Volatile: written by the event loop.
+    private volatile long confirmed = -1;
+
+    /// What came back.
+    record Answer(Fate fate, ByteSource in) {
+
+        byte[] raw() {
+            return in.raw(in.remaining());
+        }
+    }
+
+    /// @param term in which the member leads; 0 for a stream that carries no locks
+    LinkStream(long group, Member leader, long term, Executor eventLoop) {
+        this.term = term;
+        var random = UUID.randomUUID();
+        // The ids that nodes count have 0 in their first half.
+        lease = new TxnId(random.getMostSignificantBits() | 1, random.getLeastSignificantBits());
+        this.group = group;
+        this.leader = leader;
+        this.eventLoop = eventLoop;
+    }
+
+    void open(Channel channel) {
+        ClientCalls.asyncBidiStreamingCall(
+                channel.newCall(LinkProtocol.OPEN, CallOptions.DEFAULT), this);
+        tell(Op.HELLO, out -> out.int64(group));
+    }
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<byte[]> started) {
+        call = started;
+        questions = new OutgoingMessages(started, this::isBroken, eventLoop);
+    }
+
+    boolean isTo(Member member) {
+        return leader.id().equals(member.id()) && leader.grpcAddress().equals(member.grpcAddress());
+    }
+
+    long term() {
+        return term;
+    }
+
+    Tenure tenure() {
+        return new Tenure(term, lease, confirmed);
+    }
+
+    /// @param revision one that this node has applied
+    /// @param isFirst whether nothing was asked before, so that no lease can have ended yet
+    void renewLease(long revision, boolean isFirst) {
+        if (isFirst) {
+            confirmed = revision;
+        }
+        var _ =
+                begin(Op.LEASE, out -> out.int64(lease.high()).int64(lease.low()), 0)
+                        .thenRun(() -> confirmed = revision);
+    }
+
+    boolean isBroken() {
+        return isBroken;
+    }
+
+    long newNumber() {
+        return numbers.incrementAndGet();
+    }
+
+    /// Without an answer.
+    void tell(Op op, Consumer<ByteSink> content) {
+        send(0, op, content);
+    }
+
+    private void send(long number, Op op, Consumer<ByteSink> content) {
+        var message = new ByteSink(64).varint(number).int8(op.letter);
+        content.accept(message);
+        if (questions != null && !isBroken) {
+            questions.add(message.toByteArray());
+        }
+    }
+
+    /// Waits for the answer, for as long as the stream lives.
+    Answer ask(Op op, Consumer<ByteSink> content) {
+        return ask(op, content, 0);
+    }
+
+    /// @param millis how long at most; 0 is as long as the stream lives
+    Answer ask(Op op, Consumer<ByteSink> content, long millis) {
+        return await(begin(op, content, millis));
+    }
+
+    /// Asks a question whose answer somebody will [#await].
+    CompletableFuture<Answer> begin(Op op, Consumer<ByteSink> content, long millis) {
+        long number = newNumber();
+        var awaited = new CompletableFuture<Answer>();
+        open.put(number, awaited);
+        if (millis > 0) {
+            var _ =
+                    awaited.orTimeout(millis, TimeUnit.MILLISECONDS)
+                            .whenComplete((_, _) -> open.remove(number));
+        }
+        send(number, op, content);
+        if (isBroken) {
+            open.remove(number);
+            awaited.completeExceptionally(new LostException());
+        }
+        return awaited;
+    }
+
+    static Answer await(CompletableFuture<Answer> awaited) {
+        try {
+            return checked(awaited.get());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SqlException(
+                    SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
+        } catch (ExecutionException e) {
+            throw new LostException();
+        }
+    }
+
+    private static Answer checked(Answer answer) {
+        return switch (answer.fate) {
+            case DONE -> answer;
+            case LOST -> throw new LostException();
+            case FAILED -> throw failure(answer.in);
+        };
+    }
+
+    private static SqlException failure(ByteSource in) {
+        var error = new SqlException(SqlState.valueOf(in.text()), in.text());
+        var detail = in.text();
+        var hint = in.text();
+        var detailed = detail.isEmpty() ? error : error.withDetail(detail);
+        return hint.isEmpty() ? detailed : detailed.withHint(hint);
+    }
+
+    @Override
+    public void onNext(byte[] message) {
+        var in = new ByteSource(message);
+        var awaited = open.remove(in.varint());
+        if (awaited != null) {
+            awaited.complete(new Answer(Fate.of(in.int8()), in));
+        }
+    }
+
+    @Override
+    public void onError(Throwable t) {
+        broken();
+    }
+
+    @Override
+    public void onCompleted() {
+        broken();
+    }
+
+    private void broken() {
+        isBroken = true;
+        open.values().forEach(awaited -> awaited.completeExceptionally(new LostException()));
+    }
+
+    /// Another node leads. The former leader may not know that yet, and would revoke the lease if
+    /// the stream ended at once; then the locks could not be reclaimed. Any thread.
+    void retire() {
+        broken();
+        CompletableFuture.delayedExecutor(RETIREMENT_SECONDS, TimeUnit.SECONDS).execute(this::cut);
+    }
+
+    /// Any thread.
+    void cut() {
+        broken();
+        eventLoop.execute(() -> {
+            if (call != null) {
+                call.cancel("another member leads", null);
+            }
+        });
+    }
+}

@@ -1,0 +1,242 @@
+package dev.mainstay.server.sql.remote;
+
+import dev.mainstay.server.sql.remote.LeaderLink.Visibility;
+import dev.mainstay.server.sql.remote.LinkProtocol.Op;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A lock owner of this node in the lock table of the leader, which is another node.
+///
+/// While the cluster is being upgraded the leader may be of an older build. It then gets only the
+/// messages that it knows: it answers no release, and locks cannot be reclaimed from it.
+final class RemoteLockOwner implements LockOwner {
+    /// For so long a release waits for its answer. The lease frees the locks of a lost link.
+    private static final long RELEASE_MILLIS = 2_000;
+
+    private final LinkStream stream;
+    private final Visibility visibility;
+    private final long number;
+    private final int session;
+    private final boolean isLeaderNew;
+
+    /// See [#takeSoon].
+    private final ArrayDeque<Sent> onTheirWay = new ArrayDeque<>();
+
+    private record Sent(LockRequest request, CompletableFuture<LinkStream.Answer> answer) {}
+
+    /// What is asked for now. Volatile, like the next: other threads read them.
+    private volatile @Nullable LockStatus asked;
+
+    private volatile boolean isLost;
+
+    /// @param isLeaderNew whether the leader knows `Feature.FENCED_LOCKS`
+    RemoteLockOwner(LinkStream stream, int session, boolean isLeaderNew, Visibility visibility) {
+        this.stream = stream;
+        this.session = session;
+        this.isLeaderNew = isLeaderNew;
+        this.visibility = visibility;
+        this.number = stream.newNumber();
+        if (isLeaderNew) {
+            tell(Op.OPEN, out -> out.int64(stream.term()).int64(session));
+        }
+    }
+
+    @Override
+    public Tenure tenure() {
+        return stream.tenure();
+    }
+
+    @Override
+    public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
+        long revision = revision(begin(request, isWaiting, timeoutNanos));
+        if (revision < 0) {
+            return false;
+        }
+        visibility.await(revision);
+        return true;
+    }
+
+    private Sent begin(LockRequest request, boolean isWaiting, long timeoutNanos) {
+        return new Sent(
+                request,
+                begin(
+                        isLeaderNew ? Op.TAKE_EXACT : Op.TAKE,
+                        out ->
+                                out.int8(
+                                                isLeaderNew
+                                                        ? request.mode()
+                                                        : LinkProtocol.olderMode(request))
+                                        .int8(request.isTable() ? 1 : 0)
+                                        .int8(isWaiting ? 1 : 0)
+                                        .int64(timeoutNanos)
+                                        .raw(request.key().bytes()),
+                        0));
+    }
+
+    /// A revision that contains what the last holder wrote; -1 if the lock was not free.
+    private long revision(Sent sent) {
+        asked = new LockStatus(session, sent.request, System.currentTimeMillis());
+        try {
+            var answer = await(sent.answer).in();
+            return answer.flag() ? answer.int64() : -1;
+        } finally {
+            asked = null;
+        }
+    }
+
+    @Override
+    public boolean takeSoon(LockRequest request, long timeoutNanos) {
+        onTheirWay.add(begin(request, true, timeoutNanos));
+        return true;
+    }
+
+    @Override
+    public void awaitTaken(boolean isWanted) {
+        if (!isWanted) {
+            giveUp();
+            return;
+        }
+        long revision = 0;
+        while (!onTheirWay.isEmpty()) {
+            revision = Math.max(revision, revision(onTheirWay.remove()));
+        }
+        visibility.await(revision);
+    }
+
+    private void giveUp() {
+        if (onTheirWay.isEmpty()) {
+            return;
+        }
+        cancel();
+        while (!onTheirWay.isEmpty()) {
+            try {
+                revision(onTheirWay.remove());
+            } catch (LostException | SqlException _) {
+                // The lock was not free.
+            }
+        }
+        resume();
+    }
+
+    @Override
+    public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
+        if (!isLeaderNew) {
+            return false;
+        }
+        for (var piece : LinkProtocol.pieces(locks)) {
+            if (!ask(Op.RECLAIM, out -> LinkProtocol.write(former, out).raw(piece)).in().flag()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void reduce(Map<Key, Integer> kept) {
+        if (isLeaderNew) {
+            LinkProtocol.pieces(kept).forEach(piece -> confirm(Op.REDUCE, out -> out.raw(piece)));
+            return;
+        }
+        // An older leader can only move whole keys, to an owner that then ends.
+        long heir = stream.newNumber();
+        kept.forEach((key, modes) -> {
+            if (modes == 0) {
+                tell(Op.HAND_OVER, out -> out.varint(heir).raw(key.bytes()));
+            }
+        });
+        stream.tell(Op.RELEASE, out -> out.varint(heir));
+    }
+
+    @Override
+    public long guard(long id, byte[] descriptor) {
+        return ask(Op.GUARD, out -> out.int64(id).raw(descriptor)).in().int64();
+    }
+
+    @Override
+    public void commitUnder(TxnId id) {
+        ask(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
+    }
+
+    @Override
+    public void detach() {
+        if (isLeaderNew) {
+            tell(Op.DETACH, _ -> {});
+        }
+    }
+
+    @Override
+    public void cancel() {
+        if (!isLost) {
+            tell(Op.CANCEL, _ -> {});
+        }
+    }
+
+    @Override
+    public void resume() {
+        if (!isLost) {
+            tell(Op.RESUME, _ -> {});
+        }
+    }
+
+    @Override
+    public void release() {
+        boolean isAwaited = isLeaderNew && !isLost;
+        isLost = true;
+        if (isAwaited) {
+            confirm(Op.RELEASE, _ -> {});
+        } else {
+            tell(Op.RELEASE, _ -> {});
+        }
+    }
+
+    @Override
+    public @Nullable LockStatus awaited() {
+        return asked;
+    }
+
+    @Override
+    public boolean isLost() {
+        return isLost || stream.isBroken();
+    }
+
+    private void tell(Op op, Consumer<ByteSink> fields) {
+        stream.tell(op, out -> fields.accept(out.varint(number)));
+    }
+
+    private CompletableFuture<LinkStream.Answer> begin(
+            Op op, Consumer<ByteSink> fields, long millis) {
+        return stream.begin(op, out -> fields.accept(out.varint(number)), millis);
+    }
+
+    private LinkStream.Answer ask(Op op, Consumer<ByteSink> fields) {
+        return await(begin(op, fields, 0));
+    }
+
+    /// Waits until the leader has done something that cannot fail, or is out of reach.
+    private void confirm(Op op, Consumer<ByteSink> fields) {
+        try {
+            LinkStream.await(begin(op, fields, RELEASE_MILLIS));
+        } catch (LostException | SqlException _) {
+            // The message arrives later, or the leader frees all locks of this link.
+        }
+    }
+
+    private LinkStream.Answer await(CompletableFuture<LinkStream.Answer> answer) {
+        try {
+            return LinkStream.await(answer);
+        } catch (LostException e) {
+            isLost = true;
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package dev.mainstay.server.sql.remote;
+
+import dev.mainstay.server.sql.remote.LinkProtocol.Fate;
+import dev.mainstay.server.sql.remote.LinkProtocol.Op;
+import dev.mainstay.server.sql.remote.RemoteSessionService.Service;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Another node, whose sessions hold locks here. Its messages are read in their order by a thread
+/// of its own: what was given back is free for the next question. What may take long runs beside
+/// it.
+final class RemoteNode implements StreamObserver<byte[]> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RemoteNode.class);
+    private static final byte[] END = {};
+
+    /// In place of an answer that comes later.
+    static final byte[] NOTHING = {};
+
+    /// A node that says nothing for so many seconds loses its locks. Seconds are counted one by
+    /// one, so that a pause of this node counts as one at most.
+    private static final int LEASE_SECONDS = 5;
+
+    private final long group;
+    private final Service service;
+    private final ServerCallStreamObserver<byte[]> stream;
+    private final OutgoingMessages answers;
+    private final Executor eventLoop;
+    private final LinkedBlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
+
+    private final RemoteNodeLocks locks;
+
+    private final RemoteNodeViews views;
+
+    /// Event loop.
+    private boolean isOver;
+
+    RemoteNode(
+            long group,
+            Service service,
+            ServerCallStreamObserver<byte[]> stream,
+            Executor eventLoop) {
+        this.group = group;
+        this.service = service;
+        locks = new RemoteNodeLocks(service);
+        views = new RemoteNodeViews(service.states(), service.exported());
+        this.stream = stream;
+        this.eventLoop = eventLoop;
+        this.answers =
+                new OutgoingMessages(stream, () -> isOver || stream.isCancelled(), eventLoop);
+        Thread.ofVirtual().name("sql-visitor").start(this::run);
+    }
+
+    @Override
+    public void onNext(byte[] message) {
+        messages.add(message);
+    }
+
+    @Override
+    public void onError(Throwable t) {
+        messages.add(END);
+    }
+
+    @Override
+    public void onCompleted() {
+        messages.add(END);
+        end(Status.OK);
+    }
+
+    private void end(Status how) {
+        if (isOver || stream.isCancelled()) {
+            return;
+        }
+        isOver = true;
+        if (how.isOk()) {
+            stream.onCompleted();
+        } else {
+            stream.onError(how.asRuntimeException());
+        }
+    }
+
+    private void run() {
+        try {
+            for (var next = next(); next.length > 0; next = next()) {
+                read(new ByteSource(next));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.warn("another node asked for something that is not understood here", e);
+            eventLoop.execute(() -> end(Status.INVALID_ARGUMENT));
+        }
+        views.abandon();
+        locks.revoke();
+    }
+
+    private byte[] next() throws InterruptedException {
+        for (int silent = 0; silent < LEASE_SECONDS || !locks.hasLease(); silent++) {
+            var next = messages.poll(1, TimeUnit.SECONDS);
+            if (next != null) {
+                return next;
+            }
+        }
+        LOG.warn(
+                "another node has been silent for {} s: its sessions lose their locks",
+                LEASE_SECONDS);
+        eventLoop.execute(() -> end(Status.DEADLINE_EXCEEDED));
+        return END;
+    }
+
+    private void read(ByteSource in) {
+        long number = in.varint();
+        var op = Op.of(in.int8());
+        switch (op) {
+            case HELLO -> {
+                if (in.int64() != group) {
+                    throw new IllegalArgumentException("a node of another cluster");
+                }
+            }
+            case COUNT -> {
+                service.commitAwaited().run();
+                var question = in.raw(in.remaining());
+                later(number, () -> service.counting().apply(question));
+            }
+            case REACH -> {
+                long flushed = in.int64();
+                long applied = in.int64();
+                later(number, () -> service.progress().await(flushed, applied).encode());
+            }
+            case STATE -> later(number, () -> views.answer(in));
+            case SESSIONS -> {
+                var question = in.raw(in.remaining());
+                later(number, () -> service.sessions().apply(question));
+            }
+            case LEASE -> answer(number, () -> locks.renewLease(in));
+            case BLOCKERS -> answer(number, () -> blockers((int) in.int64()));
+            case RECOVER -> {
+                long term = in.int64();
+                later(
+                        number,
+                        () -> {
+                            service.recovery().accept(term);
+                            return new byte[] {1};
+                        });
+            }
+            case OPEN,
+                    TAKE,
+                    TAKE_EXACT,
+                    GUARD,
+                    COMMIT_UNDER,
+                    RECLAIM,
+                    REDUCE,
+                    HAND_OVER,
+                    DETACH,
+                    CANCEL,
+                    RESUME,
+                    RELEASE ->
+                    answer(number, () -> locks.serve(op, in, work -> later(number, work)));
+        }
+    }
+
+    private byte[] blockers(int session) {
+        var found = service.locks().blockers(session);
+        var out = new ByteSink(16).varint(found.size());
+        found.forEach(out::int64);
+        return out.toByteArray();
+    }
+
+    private void later(long number, Supplier<byte[]> work) {
+        Thread.ofVirtual().name("sql-visit").start(() -> answer(number, work));
+    }
+
+    /// An empty answer comes later.
+    private void answer(long number, Supplier<byte[]> work) {
+        try {
+            var result = work.get();
+            if (result.length > 0 && number != 0) {
+                answers.add(head(number, Fate.DONE).raw(result).toByteArray());
+            }
+        } catch (LostException _) {
+            answers.add(head(number, Fate.LOST).toByteArray());
+        } catch (SqlException e) {
+            answers.add(
+                    head(number, Fate.FAILED)
+                            .text(e.state().name())
+                            .text(String.valueOf(e.getMessage()))
+                            .text(Objects.requireNonNullElse(e.fields().detail(), ""))
+                            .text(Objects.requireNonNullElse(e.fields().hint(), ""))
+                            .toByteArray());
+        }
+    }
+
+    private static ByteSink head(long number, Fate fate) {
+        return new ByteSink(32).varint(number).int8(fate.letter);
+    }
+}

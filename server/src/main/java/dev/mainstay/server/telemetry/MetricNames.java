@@ -1,0 +1,182 @@
+package dev.mainstay.server.telemetry;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Under which names monitoring sees the node's figures, by Prometheus' conventions.
+///
+/// A figure that was shown under another name before is shown under both for one release.
+final class MetricNames {
+
+    /// Of the figures that Ratis keeps per member.
+    private static final Pattern OF_MEMBER =
+            Pattern.compile("log\\.ratis\\.server\\.(.+)[._][0-9a-f]{16}_(\\w+)");
+
+    enum Kind {
+        COUNTER,
+        GAUGE
+    }
+
+    /// @param figure prefix and name under which a part of the node has it
+    /// @param name what it is called after `mainstay.`; null: as the figure
+    /// @param scale to the unit in the name
+    record Export(
+            String figure,
+            Kind kind,
+            @Nullable String name,
+            double scale,
+            Map<String, String> labels,
+            String help) {
+
+        Export {
+            labels = Map.copyOf(labels);
+        }
+    }
+
+    private static final List<Export> ALL =
+            List.of(
+                    gauge("gateway.leads", "leader", "1 if this member leads the group."),
+                    gauge("gateway.has_leader", "has_leader", "1 if this member knows a leader."),
+                    scaled(
+                            "gateway.staleness_millis",
+                            "staleness_seconds",
+                            1e-3,
+                            "How old what this member serves may be, as far as it can prove."),
+                    gauge(
+                            "gateway.waiting_calls",
+                            "waiting_writes",
+                            "Writes whose clients wait for an answer of this member."),
+                    gauge(
+                            "gateway.disk_full",
+                            "disk_nearly_full",
+                            "1 if writes that need space are refused: less than disk.reserve is"
+                                    + " free."),
+                    counter(
+                            "log.proposals.commands",
+                            "log_commands",
+                            "Commands that this member has put into the log, as its leader."),
+                    counter(
+                            "log.proposals.entries",
+                            "log_entries",
+                            "Entries that this member has put into the log, as its leader."),
+                    gauge(
+                            "log.proposals.waiting",
+                            "log_waiting_commands",
+                            "Commands that wait for their entry."),
+                    gauge(
+                            "log.apply.stalled.seconds",
+                            "apply_stalled_seconds",
+                            "For how long entries have waited to be applied, and none was."),
+                    counter("log.elections.won", "elections_won", "Elections that it has won."),
+                    counter(
+                            "log.readindex.reads",
+                            "strict_reads",
+                            "Strict reads that this member has proven to be new, as the leader."),
+                    counter(
+                            "log.readindex.rounds",
+                            "strict_read_rounds",
+                            "Times that it asked a majority for such proof."),
+                    sync("mean"),
+                    sync("p99"),
+                    sync("max"),
+                    counter(
+                            "log.ratis.log_worker.syncTime.count",
+                            "log_syncs",
+                            "Times that the log was made durable."),
+                    segments("closed", "closedSegmentsSizeInBytes"),
+                    segments("open", "openSegmentSizeInBytes"),
+                    gauge("store.applied_index", "applied_index", "Log entries that are applied."),
+                    gauge("store.durable_index", "durable_index", "Those that are on disk."),
+                    gauge("store.revision", "revision", "Revision of the state."),
+                    counter("store.lsn", "applied_bytes", "Bytes of commands that were applied."),
+                    plain("store.bytes_on_disk", "Bytes of the state on disk."),
+                    plain("store.cache_bytes", "Bytes of memory for blocks and what is written."),
+                    plain("store.memtable_bytes", "Bytes that were written and not yet flushed."),
+                    plain("store.history_bytes", "Bytes of commands whose old versions are kept."),
+                    plain("store.pending_compaction_bytes", "Bytes that are still to be merged."),
+                    plain("store.write_stopped", "1 if RocksDB holds up writes to catch up."),
+                    counter(
+                            "store.background_errors",
+                            "background_errors",
+                            "Flushes and merges that failed."),
+                    counter(
+                            "file_handles.refused_connections",
+                            "refused_connections",
+                            "Connections that were closed for want of file handles."));
+
+    private static final Map<String, Export> BY_FIGURE =
+            ALL.stream().collect(Collectors.toMap(Export::figure, Function.identity()));
+
+    private MetricNames() {}
+
+    private static Export gauge(String figure, String name, String help) {
+        return scaled(figure, name, 1, help);
+    }
+
+    private static Export scaled(String figure, String name, double scale, String help) {
+        return new Export(figure, Kind.GAUGE, name, scale, Map.of(), help);
+    }
+
+    private static Export counter(String figure, String name, String help) {
+        return new Export(figure, Kind.COUNTER, name, 1, Map.of(), help);
+    }
+
+    private static Export plain(String figure, String help) {
+        return new Export(figure, Kind.GAUGE, null, 1, Map.of(), help);
+    }
+
+    private static Export sync(String which) {
+        return new Export(
+                "log.ratis.log_worker.syncTime." + which,
+                Kind.GAUGE,
+                "log_sync_seconds",
+                1,
+                Map.of("stat", which),
+                "How long it takes to make the log durable, of late.");
+    }
+
+    private static Export segments(String which, String name) {
+        return new Export(
+                "log.ratis.log_worker." + name,
+                Kind.GAUGE,
+                "log_disk_bytes",
+                1,
+                Map.of("segments", which),
+                "Bytes of the log on disk.");
+    }
+
+    /// Null for figures that are shown as they are.
+    static @Nullable Export of(String figure) {
+        var known = BY_FIGURE.get(figure);
+        if (known != null) {
+            return known;
+        }
+        var ofMember = OF_MEMBER.matcher(figure);
+        if (!ofMember.matches()) {
+            return null;
+        }
+        return switch (ofMember.group(2)) {
+            case "peerCommitIndex" ->
+                    new Export(
+                            figure,
+                            Kind.GAUGE,
+                            "member_committed_index",
+                            1,
+                            Map.of("member", ofMember.group(1)),
+                            "Index up to which a member knows the log to be committed.");
+            case "lastHeartbeatElapsedTime" ->
+                    new Export(
+                            figure,
+                            Kind.GAUGE,
+                            "member_silent_seconds",
+                            1e-9,
+                            Map.of("member", ofMember.group(1)),
+                            "Time since a member answered this one, its leader.");
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,101 @@
+package dev.mainstay.server.transport;
+
+import dev.mainstay.server.kv.json.PortUnification;
+import dev.mainstay.server.security.ThrottledAudit;
+import dev.mainstay.server.security.Tls;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.ReferenceCountUtil;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/// Who is at the gRPC port with a certificate, whether they speak gRPC or HTTP/1.1. Any thread.
+final class ClientCertificates {
+
+    private static final String DOOR = "etcd";
+
+    private final Tls tls;
+    private final ThrottledAudit audit = new ThrottledAudit();
+    private final Map<Channel, X509Certificate[]> open = new ConcurrentHashMap<>();
+
+    ClientCertificates(Tls tls) {
+        this.tls = tls;
+    }
+
+    /// For one connection, right behind what decrypts it.
+    ChannelHandler reception() {
+        return new Reception();
+    }
+
+    /// Ends the connections of those whose certificates are taken no more.
+    void look() {
+        open.forEach((connection, shown) -> {
+            if (!tls.isTrusted(shown)) {
+                sendAway(connection, shown);
+            }
+        });
+    }
+
+    private void sendAway(Channel connection, X509Certificate[] shown) {
+        audit.refused(DOOR, name(shown), from(connection), "the certificate is taken no more");
+        PortUnification.hangUp(connection);
+    }
+
+    private static String name(X509Certificate[] shown) {
+        return Objects.requireNonNullElse(Tls.commonName(shown), "");
+    }
+
+    private static String from(Channel connection) {
+        return connection.remoteAddress() instanceof InetSocketAddress address
+                ? address.getAddress().getHostAddress()
+                : "-";
+    }
+
+    /// Looks at the certificate before the first byte passes: the handshake does not, when it
+    /// resumes an earlier session. On the connection's event loop.
+    private final class Reception extends ChannelInboundHandlerAdapter {
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            var connection = context.channel();
+            var shown = shown(connection);
+            if (shown != null && !tls.isTrusted(shown)) {
+                ReferenceCountUtil.release(bytes);
+                sendAway(connection, shown);
+                return;
+            }
+            if (shown != null) {
+                open.put(connection, shown);
+                var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
+                audit.signedOn(DOOR, name(shown), from(connection), "certificate");
+            }
+            context.fireChannelRead(bytes);
+            if (!context.isRemoved()) {
+                context.pipeline().remove(this);
+            }
+        }
+
+        private static X509Certificate @Nullable [] shown(Channel connection) {
+            var secured = connection.pipeline().get(SslHandler.class);
+            return secured == null ? null : Tls.shown(secured.engine().getSession());
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent end
+                    && end.cause() instanceof SSLHandshakeException why) {
+                audit.refused(DOOR, "", from(context.channel()), String.valueOf(why.getMessage()));
+            }
+            context.fireUserEventTriggered(event);
+        }
+    }
+}

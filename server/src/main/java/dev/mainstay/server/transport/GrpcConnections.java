@@ -1,0 +1,72 @@
+package dev.mainstay.server.transport;
+
+import dev.mainstay.server.admin.JoinService;
+import dev.mainstay.server.kv.json.PortUnification;
+import dev.mainstay.server.security.JoinToken;
+import dev.mainstay.server.security.Tls;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// The gRPC port's open connections, by which all of them can be ended. gRPC calls it on their
+/// event loop.
+final class GrpcConnections extends ServerTransportFilter {
+
+    /// There for who has shown a token.
+    private static final Attributes.Key<Boolean> NEWCOMER =
+            Attributes.Key.create("dev.mainstay.newcomer");
+
+    private final Set<Attributes> open = ConcurrentHashMap.newKeySet();
+
+    @Override
+    public Attributes transportReady(Attributes connection) {
+        var shown = Tls.shown(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        var known =
+                JoinToken.isShown(shown)
+                        ? connection.toBuilder().set(NEWCOMER, true).build()
+                        : connection;
+        open.add(known);
+        return known;
+    }
+
+    /// Stands before all services: who has a token may join, and do nothing else.
+    <Q, A> ServerCall.Listener<Q> admit(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (call.getAttributes().get(NEWCOMER) == null
+                || JoinService.NAME.equals(call.getMethodDescriptor().getServiceName())) {
+            return next.startCall(call, headers);
+        }
+        var why = Status.PERMISSION_DENIED.withDescription("a token is for joining only");
+        call.close(why, new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /// @param connection null if it never spoke gRPC
+    @Override
+    public void transportTerminated(@Nullable Attributes connection) {
+        if (connection != null) {
+            open.remove(connection);
+        }
+    }
+
+    int count() {
+        return open.size();
+    }
+
+    /// Ends all, below gRPC, so that the calls on them end as unavailable and their clients go on
+    /// at another node. gRPC itself would cancel each call, and a cancelled call is one that its
+    /// own client no longer wanted: etcd's clients do not repeat it.
+    void hangUp() {
+        var all = List.copyOf(open);
+        all.forEach(PortUnification::hangUp);
+        all.forEach(PortUnification::awaitEnd);
+    }
+}

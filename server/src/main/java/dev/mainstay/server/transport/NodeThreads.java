@@ -1,0 +1,151 @@
+package dev.mainstay.server.transport;
+
+import dev.mainstay.server.gateway.GroupGateway;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The threads of a node, all but Raft's own and the virtual ones.
+public final class NodeThreads {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
+    private static final int STORAGE_QUEUE_MAX = 10_000;
+    private static final int READS_SECONDS_MAX = 5;
+
+    /// Each may hold an answer of 64 MB.
+    private static final int STORAGE_THREADS_MAX = 4;
+
+    private final EventLoopGroup loops;
+    private final EventLoop loop;
+    private final ExecutorService storage;
+    private final ScheduledThreadPoolExecutor timer;
+    private volatile boolean isEnding; // volatile: written by the stopping thread
+
+    public NodeThreads() {
+        loops =
+                new MultiThreadIoEventLoopGroup(
+                        1,
+                        // Netty finds what belongs to a thread faster in one of its own kind.
+                        new DefaultThreadFactory("event-loop", true),
+                        Epoll.isAvailable()
+                                ? EpollIoHandler.newFactory()
+                                : NioIoHandler.newFactory());
+        loop = loops.next();
+        int storageThreads =
+                Math.min(Runtime.getRuntime().availableProcessors(), STORAGE_THREADS_MAX);
+        storage =
+                new ThreadPoolExecutor(
+                        storageThreads,
+                        storageThreads,
+                        0,
+                        TimeUnit.SECONDS,
+                        new ArrayBlockingQueue<>(STORAGE_QUEUE_MAX),
+                        named("storage"));
+        timer = new ScheduledThreadPoolExecutor(1, named("timer"));
+        timer.setRemoveOnCancelPolicy(true);
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        timer.setContinueExistingPeriodicTasksAfterShutdownPolicy(false);
+    }
+
+    private static ThreadFactory named(String name) {
+        return Thread.ofPlatform().daemon().name(name + "-", 0).factory();
+    }
+
+    EventLoopGroup loops() {
+        return loops;
+    }
+
+    Class<? extends ServerChannel> serverChannel() {
+        return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+    }
+
+    Class<? extends Channel> clientChannel() {
+        return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
+    }
+
+    /// Runs at once what comes from the event loop itself, and queues the rest.
+    public Executor eventLoop() {
+        return run -> {
+            if (loop.inEventLoop()) {
+                run.run();
+            } else {
+                loop.execute(run);
+            }
+        };
+    }
+
+    public ScheduledExecutorService timer() {
+        return timer;
+    }
+
+    /// For what is rare, may take long, and must not wait until clients leave a thread free.
+    public void upkeep(Runnable run) {
+        Thread.ofPlatform()
+                .daemon()
+                .name("upkeep")
+                .start(() -> {
+                    try {
+                        run.run();
+                    } catch (RuntimeException e) {
+                        if (!isEnding) {
+                            throw e;
+                        }
+                        LOG.debug("what it needed was closed already", e);
+                    }
+                });
+    }
+
+    /// From now on upkeep may find closed what it needs.
+    public void beginEnd() {
+        isEnding = true;
+    }
+
+    public boolean isEnding() {
+        return isEnding;
+    }
+
+    Executor storage() {
+        return storage;
+    }
+
+    /// Reads that still wait are given up. Before what they read is closed.
+    public void closeStorage() {
+        storage.shutdownNow();
+        try {
+            if (!storage.awaitTermination(READS_SECONDS_MAX, TimeUnit.SECONDS)) {
+                LOG.warn("reads are still under way");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    public GroupGateway.Threads forGateway() {
+        return new GroupGateway.Threads(eventLoop(), storage, timer);
+    }
+
+    public void close() {
+        timer.shutdownNow();
+        var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

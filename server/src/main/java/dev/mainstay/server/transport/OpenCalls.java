@@ -1,0 +1,85 @@
+package dev.mainstay.server.transport;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.net.SocketAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Calls whose answers have not left yet, without streams. A node that stops waits for them, and
+/// for those that clients send before they hear that they shall go elsewhere.
+final class OpenCalls extends ServerStreamTracer.Factory {
+
+    /// A client with a stream is taken to have heard it if it has sent nothing for so long.
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final AtomicInteger open = new AtomicInteger();
+
+    /// How many streams each connection has that has any, by the address of its client.
+    private final Map<SocketAddress, Integer> streams = new ConcurrentHashMap<>();
+
+    /// As of [System#nanoTime]. Volatile: written by the event loop, and when the wait begins.
+    private volatile long lastBegun = System.nanoTime();
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        return new OneCall();
+    }
+
+    private final class OneCall extends ServerStreamTracer {
+
+        private boolean isCounted;
+
+        /// Null unless the call is a stream.
+        private @Nullable SocketAddress client;
+
+        @Override
+        public void serverCallStarted(ServerCallInfo<?, ?> call) {
+            isCounted = call.getMethodDescriptor().getType() == MethodType.UNARY;
+            if (isCounted) {
+                var _ = open.incrementAndGet();
+                lastBegun = System.nanoTime();
+                return;
+            }
+            client = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+            if (client != null) {
+                streams.merge(client, 1, Integer::sum);
+            }
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            if (isCounted) {
+                var _ = open.decrementAndGet();
+            } else if (client != null) {
+                streams.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1);
+            }
+        }
+    }
+
+    /// To be called once GOAWAY was sent. gRPC closes a connection without streams when its client
+    /// has confirmed the GOAWAY and has all answers, so that is waited for. A connection with a
+    /// stream stays open, and only its silence tells.
+    ///
+    /// @param connections counts those that are open
+    /// @param deadline as of [System#nanoTime]
+    void awaitEnd(IntSupplier connections, long deadline) throws InterruptedException {
+        lastBegun = System.nanoTime();
+        while (System.nanoTime() - deadline < 0 && isBusy(connections.getAsInt())) {
+            TimeUnit.MILLISECONDS.sleep(10);
+        }
+    }
+
+    private boolean isBusy(int connections) {
+        return open.get() > 0
+                || connections > streams.size()
+                || (connections > 0 && System.nanoTime() - lastBegun < QUIET_NANOS);
+    }
+}

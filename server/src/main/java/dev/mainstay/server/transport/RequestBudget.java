@@ -1,0 +1,195 @@
+package dev.mainstay.server.transport;
+
+import dev.mainstay.consensus.ThrottledWarnings;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.net.SocketAddress;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Bounds what requests on the gRPC port take until they have come whole, and the large one of a
+/// call that has only one until it is answered.
+///
+/// gRPC keeps a call and what has come of its request until its client sends the rest, however long
+/// that takes: clients that stop in the middle would use up the memory that the process has. Where
+/// it would be too much, the connection of the oldest request is closed: others take milliseconds.
+///
+/// It has to trace and to intercept the port's calls.
+final class RequestBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RequestBudget.class);
+
+    private static final Context.Key<Request> REQUEST = Context.key("request");
+
+    /// For some eighty of the largest requests at once.
+    private static final long BYTES_MAX = 128L << 20;
+
+    /// What a call takes beside its headers and its request, or somewhat less: a client that begins
+    /// as many calls as a connection may have is no rude one, though their requests have to wait.
+    private static final long CALL_BYTES = 2 << 10;
+
+    private static final long LARGE_BYTES_MIN = 32 << 10;
+
+    private final Consumer<Attributes> hangUp;
+
+    /// Guarded by `this`, as the total. The oldest come first.
+    private final LinkedHashSet<Request> requests = new LinkedHashSet<>();
+
+    private long total;
+
+    private final ThrottledWarnings complaints = new ThrottledWarnings();
+
+    /// @param hangUp ends the connection with these attributes
+    RequestBudget(Consumer<Attributes> hangUp) {
+        this.hangUp = hangUp;
+    }
+
+    @Override
+    public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        long bytes = 0;
+        for (var part : InternalMetadata.serialize(headers)) {
+            bytes += part.length;
+        }
+        return new Request(CALL_BYTES + bytes);
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        var request = REQUEST.get();
+        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            @Override
+            public void onHalfClose() {
+                request.hasCome();
+                super.onHalfClose();
+            }
+        };
+    }
+
+    /// Counts `bytes` for `request`, and returns the connection that has to go for it, if any.
+    private synchronized @Nullable Attributes count(Request request, long bytes) {
+        requests.add(request);
+        total += bytes - request.counted;
+        request.counted = bytes;
+        if (total <= BYTES_MAX) {
+            return null;
+        }
+        var connection = requests.getFirst().connection;
+        var address = connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+        requests.stream().filter(one -> one.isFrom(address)).toList().forEach(this::remove);
+        return connection;
+    }
+
+    private synchronized void remove(Request request) {
+        requests.remove(request);
+        total -= request.counted;
+        request.counted = 0;
+    }
+
+    private void close(Attributes connection) {
+        complain(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        hangUp.accept(connection);
+    }
+
+    private void complain(@Nullable SocketAddress address) {
+        if (complaints.isDue()) {
+            LOG.warn(
+                    "hangs up on {}: unfinished requests take too much memory, and the oldest is"
+                            + " its own. Of others it tells once a minute",
+                    address);
+        } else {
+            LOG.debug("hangs up on {}", address);
+        }
+    }
+
+    /// Of a stream the one that is coming, if any. gRPC calls it on the connection's event loop.
+    private final class Request extends ServerStreamTracer {
+
+        private final long callBytes;
+
+        private Attributes connection = Attributes.EMPTY;
+
+        private boolean isOnlyOne;
+
+        /// That have come.
+        private long bytes;
+
+        /// Written by the budget only. 0 while it does not count.
+        private volatile long counted;
+
+        Request(long callBytes) {
+            this.callBytes = callBytes;
+        }
+
+        @Override
+        public Context filterContext(Context context) {
+            return context.withValue(REQUEST, this);
+        }
+
+        @Override
+        public void serverCallStarted(ServerCallInfo<?, ?> call) {
+            connection = call.getAttributes();
+            isOnlyOne = call.getMethodDescriptor().getType().clientSendsOneMessage();
+            // A stream may say nothing for as long as it likes.
+            if (isOnlyOne) {
+                count();
+            }
+        }
+
+        @Override
+        public void inboundWireSize(long more) {
+            bytes += more;
+            count();
+        }
+
+        private void count() {
+            var gone = RequestBudget.this.count(this, callBytes + bytes);
+            if (gone != null) {
+                close(gone);
+            }
+        }
+
+        private boolean isFrom(@Nullable SocketAddress address) {
+            return Objects.equals(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), address);
+        }
+
+        @Override
+        public void inboundMessageRead(int number, long wireBytes, long plainBytes) {
+            if (!isOnlyOne) {
+                over();
+            }
+        }
+
+        /// And its client has said that it is all: only then does a call begin its work.
+        void hasCome() {
+            if (bytes < LARGE_BYTES_MIN) {
+                over();
+            }
+        }
+
+        @Override
+        public void streamClosed(Status status) {
+            over();
+        }
+
+        private void over() {
+            if (counted > 0) {
+                remove(this);
+            }
+            bytes = 0;
+        }
+    }
+}

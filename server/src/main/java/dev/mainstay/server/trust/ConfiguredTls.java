@@ -1,0 +1,78 @@
+package dev.mainstay.server.trust;
+
+import dev.mainstay.consensus.CannotStartException;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.security.Authenticators;
+import dev.mainstay.server.security.CertificateAuthority;
+import dev.mainstay.server.security.JoinToken;
+import dev.mainstay.server.security.LoginThrottle;
+import dev.mainstay.server.security.OperatorKey;
+import dev.mainstay.server.security.Tls;
+import dev.mainstay.server.security.hba.HbaFile;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// TLS as a node's configuration wants it.
+public final class ConfiguredTls {
+
+    private ConfiguredTls() {}
+
+    public static Authenticators doorkeeper(NodeConfig config, @Nullable Tls tls)
+            throws IOException {
+        var rules = config.security().hostRules();
+        return new Authenticators(
+                new LoginThrottle(),
+                tls,
+                config.security().isTlsRequired(),
+                OperatorKey.make(config.directory()),
+                rules == null ? null : HbaFile.open(rules));
+    }
+
+    /// Whether the node's certificates come from the cluster's own authority.
+    static boolean hasOwnAuthority(NodeConfig config) {
+        var own = CertificateAuthority.open(config.directory()).files().certificate();
+        return own.equals(config.security().certificate());
+    }
+
+    /// What a new host needs beside `--join`: a token, if the cluster has its own authority.
+    public static String joinOptions(NodeConfig config) {
+        if (!hasOwnAuthority(config)) {
+            return "";
+        }
+        try {
+            return " --token "
+                    + CertificateAuthority.open(config.directory()).token(JoinToken.LIFE).text();
+        } catch (IOException e) {
+            LoggerFactory.getLogger(ConfiguredTls.class)
+                    .warn("no token can be made here, see mainstay token: {}", e.getMessage());
+            return " --token TOKEN";
+        }
+    }
+
+    /// Null if it wants none.
+    public static @Nullable Tls open(NodeConfig config) throws CannotStartException {
+        var security = config.security();
+        var certificate = security.certificate();
+        var key = security.key();
+        if (certificate == null && key == null && security.clientCa() == null) {
+            return null;
+        }
+        if (certificate == null || key == null) {
+            throw new CannotStartException(
+                    "TLS needs both security.tls.certificate and security.tls.key");
+        }
+        try {
+            return Tls.open(
+                    new Tls.Pems(
+                            certificate,
+                            key,
+                            security.clientCa(),
+                            security.memberCa(),
+                            security.revoked(),
+                            CertificateAuthority.open(config.directory()).revoked().path()));
+        } catch (IOException e) {
+            throw new CannotStartException("TLS: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package dev.mainstay.server.trust;
+
+import dev.mainstay.consensus.Identity;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.PeerEncryption;
+import dev.mainstay.server.config.NodeConfig;
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.security.Tls;
+import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.PushbackInputStream;
+import java.net.Socket;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// TLS between Raft ports, with certificates on both sides.
+///
+/// Earlier builds speak plain text there. So each member that can do better says so in a replicated
+/// setting, and is called by TLS from then on; once all voters have, plain text is refused, and
+/// stays refused. A new cluster begins there.
+public final class RaftTls implements PeerEncryption {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftTls.class);
+
+    private static final String ALL = "raft.tls";
+    private static final String MEMBER = "raft.tls.member.";
+    private static final byte[] YES = {'1'};
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int HANDSHAKE = 0x16;
+    private static final X509Certificate[] NOBODY = {};
+
+    private final Tls tls;
+    private final NodeConfig.Security security;
+    private final MemberId self;
+
+    /// What the other side has shown, for as long as the connection is open.
+    private final Map<Socket, X509Certificate[]> open = new ConcurrentHashMap<>();
+
+    private volatile boolean isSpokenByAll;
+    private volatile Set<String> speakers = Set.of();
+
+    /// @param isSpokenByAll whether members that speak plain text are no more expected
+    RaftTls(Tls tls, NodeConfig.Security security, MemberId self, boolean isSpokenByAll) {
+        this.isSpokenByAll = isSpokenByAll;
+        this.tls = tls;
+        this.security = security;
+        this.self = self;
+    }
+
+    /// Null without certificates.
+    public static @Nullable RaftTls of(
+            @Nullable Tls tls,
+            NodeConfig.Security security,
+            Identity identity,
+            Supplier<Store> store) {
+        if (tls == null) {
+            return null;
+        }
+        boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
+        var made = new RaftTls(tls, security, identity.member(), isFounder);
+        made.learn(store.get());
+        return made;
+    }
+
+    private void learn(Store store) {
+        try (var view = store.openReadView()) {
+            speakers =
+                    view.settings(MEMBER).stream()
+                            .map(setting -> setting.name().substring(MEMBER.length()))
+                            .collect(Collectors.toUnmodifiableSet());
+            if (view.setting(ALL) != null) {
+                isSpokenByAll = true;
+            }
+        }
+    }
+
+    private static String number(MemberId member) {
+        return HexFormat.of().toHexDigits(member.number());
+    }
+
+    @Override
+    public Line toCalled(Socket connected, MemberId member, String host) throws IOException {
+        boolean isKnown = isSpokenByAll || speakers.contains(number(member));
+        return security.areMembersEncrypted() && isKnown
+                ? line(connected, tls.call(connected, host))
+                : plain(connected);
+    }
+
+    @Override
+    public Line toCaller(Socket accepted) throws IOException {
+        var in = new PushbackInputStream(accepted.getInputStream());
+        int first = in.read();
+        if (first < 0) {
+            throw new EOFException("it said nothing");
+        }
+        if (first == HANDSHAKE) {
+            var read = new ByteArrayInputStream(new byte[] {HANDSHAKE});
+            var secure = tls.acceptMember(accepted, read);
+            var shown = Tls.shown(secure.getSession());
+            if (shown != null && !tls.isMember(shown)) {
+                throw new IOException("it shows a client's certificate");
+            }
+            return line(accepted, secure);
+        }
+        if (refusesPlainText()) {
+            throw new IOException("it speaks plain text");
+        }
+        in.unread(first);
+        return new Line(in, plain(accepted).out());
+    }
+
+    private boolean refusesPlainText() {
+        return isSpokenByAll && security.isTlsRequired();
+    }
+
+    private Line plain(Socket socket) throws IOException {
+        open.put(socket, NOBODY);
+        return Line.plain(socket);
+    }
+
+    private Line line(Socket socket, SSLSocket secure) throws IOException {
+        var shown = Tls.shown(secure.getSession());
+        if (shown == null) {
+            throw new IOException("it shows no certificate");
+        }
+        open.put(socket, shown);
+        return new Line(secure.getInputStream(), secure.getOutputStream());
+    }
+
+    /// Says what this member can, and ends connections that would not be made today. To be called
+    /// now and then, by one thread that may block.
+    public void look(Gateway gateway) {
+        learn(gateway.store());
+        lookAtConnections();
+        if (!speakers.contains(number(self))) {
+            write(gateway, MEMBER + number(self));
+        } else if (gateway.standing().isLeader() && isNews(gateway)) {
+            LOG.info("all members speak TLS on their Raft ports");
+            write(gateway, ALL);
+        }
+    }
+
+    void lookAtConnections() {
+        open.forEach((socket, shown) -> {
+            if (socket.isClosed()) {
+                open.remove(socket);
+            } else if (shown.length == 0 ? refusesPlainText() : !tls.isMember(shown)) {
+                hangUp(socket);
+            }
+        });
+    }
+
+    private boolean isNews(Gateway gateway) {
+        try (var view = gateway.store().openReadView()) {
+            return view.setting(ALL) == null
+                    && gateway.membership().members().stream()
+                            .allMatch(voter -> speakers.contains(number(voter.id())));
+        }
+    }
+
+    private void hangUp(Socket socket) {
+        open.remove(socket);
+        LOG.info("ends a Raft connection with {}", socket.getRemoteSocketAddress());
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("{} cannot be closed", socket, e);
+        }
+    }
+
+    private static void write(Gateway gateway, String name) {
+        var command = new PutSetting(gateway.newId(), gateway.since(), name, YES, null);
+        gateway.write(command, System.nanoTime() + TIMEOUT_NANOS, _ -> {});
+    }
+}

@@ -1,0 +1,92 @@
+package dev.mainstay.server.trust;
+
+import dev.mainstay.server.gateway.Gateway;
+import dev.mainstay.server.gateway.Outcome;
+import dev.mainstay.server.security.Audit;
+import dev.mainstay.server.security.CertificateAuthority;
+import dev.mainstay.server.security.RevokedFolder;
+import dev.mainstay.statemachine.command.Command.PutSetting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings what the cluster's own authority has revoked to all members: each file of a member's
+/// [RevokedFolder] becomes a replicated setting, and each such setting a file.
+public final class SharedRevocations {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedRevocations.class);
+
+    private static final String PREFIX = "security.revoked.";
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Path directory;
+    private final RevokedFolder folder;
+    private final Gateway gateway;
+
+    /// What went wrong, and was told.
+    private final Set<String> troubles = new HashSet<>();
+
+    public SharedRevocations(Path directory, Gateway gateway) {
+        this.directory = directory;
+        this.folder = CertificateAuthority.open(directory).revoked();
+        this.gateway = gateway;
+    }
+
+    /// To be called now and then, by a thread that may block.
+    public synchronized void look() {
+        if (!CertificateAuthority.isIn(directory)) {
+            return;
+        }
+        try {
+            var here = new HashSet<>(folder.names());
+            for (var list : shared().entrySet()) {
+                if (!here.remove(list.getKey())) {
+                    folder.write(list.getKey(), list.getValue());
+                }
+            }
+            here.forEach(this::share);
+        } catch (IOException e) {
+            tell(e);
+        }
+    }
+
+    private Map<String, byte[]> shared() {
+        var lists = new HashMap<String, byte[]>();
+        try (var view = gateway.store().openReadView()) {
+            for (var setting : view.settings(PREFIX)) {
+                lists.put(setting.name().substring(PREFIX.length()), setting.value());
+            }
+        }
+        return lists;
+    }
+
+    private void share(String name) {
+        try {
+            var list = folder.read(name);
+            var command =
+                    new PutSetting(gateway.newId(), gateway.since(), PREFIX + name, list, null);
+            gateway.write(
+                    command,
+                    System.nanoTime() + TIMEOUT_NANOS,
+                    outcome -> {
+                        if (outcome instanceof Outcome.Applied) {
+                            Audit.change(null, "this node's folder", "Revoke " + name);
+                        }
+                    });
+        } catch (IOException e) {
+            tell(e);
+        }
+    }
+
+    private void tell(IOException trouble) {
+        if (troubles.add(trouble.toString())) {
+            LOG.warn("revoked certificates are not passed on: {}", trouble.toString());
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package dev.mainstay.server.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.server.security.Privilege;
+import org.junit.jupiter.api.Test;
+
+class HealthCheckTest {
+
+    @Test
+    void everyHealthCheck_isOpenToAnybody() {
+        assertThat(HealthCheck.BY_PATH.keySet())
+                .isNotEmpty()
+                .allMatch(path -> Privilege.ofPage(path) == Privilege.ANYBODY);
+    }
+}

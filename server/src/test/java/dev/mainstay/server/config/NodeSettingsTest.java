@@ -1,0 +1,80 @@
+package dev.mainstay.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class NodeSettingsTest {
+
+    @Test
+    void everySetting_isDocumented() {
+        assertThat(NodeSettings.all()).isNotEmpty();
+        for (var setting : NodeSettings.all().values()) {
+            assertThat(setting.key()).matches("[a-z]+(\\.[a-z_]+)+");
+            assertThat(setting.meaning()).as(setting.key()).endsWith(".").contains(" ");
+            assertThat(setting.shown()).as(setting.key()).isNotBlank();
+            assertThat(setting.range()).as(setting.key()).isNotBlank();
+            assertThat(setting.type()).as(setting.key()).isNotBlank();
+        }
+    }
+
+    @Test
+    void everyDefault_isInItsRange_andReadsBackTheSame() throws BadConfig {
+        for (var setting : NodeSettings.all().values()) {
+            if (setting.standard() != null) {
+                ConfigLoader.check(Map.of(setting.key(), setting.standard()));
+            }
+        }
+    }
+
+    @Test
+    void theEndsOfARange_areWrittenSoThatTheyAreAccepted() throws BadConfig {
+        for (var setting : NodeSettings.all().values()) {
+            if (!(setting.kind() instanceof SettingType.Text)) {
+                for (var end : setting.range().split(" to ", -1)) {
+                    ConfigLoader.check(Map.of(setting.key(), end));
+                }
+            }
+        }
+    }
+
+    @Test
+    void everySettingThatIsSet_changesTheConfiguration() throws BadConfig {
+        var before = load(Map.of("node.name", "n0"));
+        var values =
+                Map.ofEntries(
+                        Map.entry("node.name", "other"),
+                        Map.entry("node.directory", "/else"),
+                        Map.entry("node.group", "00000000000000ff"),
+                        Map.entry("listen.host", "localhost"),
+                        Map.entry("advertise.host", "db1"),
+                        Map.entry("security.tls.certificate", "node.crt"),
+                        Map.entry("security.tls.key", "node.key"),
+                        Map.entry("security.tls.client_ca", "ca.crt"),
+                        Map.entry("security.tls.member_ca", "members.crt"),
+                        Map.entry("security.tls.revoked", "revoked.crl"),
+                        Map.entry("security.tls.http", "true"),
+                        Map.entry("security.insecure", "true"),
+                        Map.entry("security.hba_file", "pg_hba.conf"),
+                        Map.entry("security.tls.required", "false"));
+        for (var setting : NodeSettings.all().values()) {
+            var changed = new HashMap<String, Object>();
+            changed.put("node.name", "n0");
+            changed.put(
+                    setting.key(),
+                    setting.kind() instanceof SettingType.Text
+                            ? values.get(setting.key())
+                            : setting.range().split(" to ", -1)[0]);
+
+            assertThat(load(changed)).as(setting.key()).isNotEqualTo(before);
+        }
+    }
+
+    private static NodeConfig load(Map<String, Object> values) throws BadConfig {
+        return ConfigLoader.load(ConfigFactory.parseMap(values), Path.of("/etc/mainstay"));
+    }
+}

@@ -1,0 +1,63 @@
+package dev.mainstay.server.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
+import dev.mainstay.consensus.Membership;
+import dev.mainstay.consensus.Role;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class CatchUpCheckTest {
+
+    private static final MemberId SELF = new MemberId("n1", 1);
+
+    private long committed;
+    private long applied;
+    private boolean isProven;
+    private long nanoTime;
+    private Membership membership = Membership.NONE;
+    private final CatchUpCheck arrival =
+            new CatchUpCheck(this::standing, () -> membership, () -> isProven, () -> nanoTime);
+
+    private MemberStatus standing() {
+        var last = new LogIndex(committed);
+        return new MemberStatus(
+                SELF, Role.FOLLOWER, 1, false, null, last, new LogIndex(applied), last, last);
+    }
+
+    private void join() {
+        membership =
+                new Membership(
+                        List.of(new Member(SELF, "n1:1", "n1:2", "n1:3", "n1:4")), List.of());
+    }
+
+    @Test
+    void aNodeThatStartsWithAllOthers_waitsForAProof_butNotForEver() {
+        join();
+        assertThat(arrival.isOver()).isFalse();
+
+        nanoTime = TimeUnit.SECONDS.toNanos(15);
+        assertThat(arrival.isOver()).isTrue();
+    }
+
+    @Test
+    void aNewNode_hasArrived_onceItIsAMember_andHasWhatWasCommittedThen() {
+        committed = 10;
+        applied = 10;
+        assertThat(arrival.isOver()).isFalse();
+
+        join();
+        committed = 20;
+        isProven = true;
+        assertThat(arrival.isOver()).isFalse();
+
+        committed = 30;
+        applied = 20;
+        assertThat(arrival.isOver()).isTrue();
+    }
+}

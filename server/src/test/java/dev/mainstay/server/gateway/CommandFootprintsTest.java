@@ -1,0 +1,94 @@
+package dev.mainstay.server.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.Footprint;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.KvOp;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.Keyspace;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What a nearly full disk refuses, and what it must still take.
+class CommandFootprintsTest {
+
+    private static final TxnId ID = new TxnId(1, 2);
+    private static final Key KEY = Keyspace.kv(new byte[] {1});
+    private static final KvOp PUT = new KvOp.Put(KEY, new byte[1], 0, false, false, false);
+    private static final KvOp DELETE = new KvOp.Delete(KeyRange.only(KEY), false);
+
+    private static Command txn(List<KvOp> success, List<KvOp> failure) {
+        return new Command.KvTxn(ID, 1, List.of(), success, failure);
+    }
+
+    private static KvOp nested(List<KvOp> success, List<KvOp> failure) {
+        return new KvOp.Txn(List.of(), success, failure);
+    }
+
+    @Test
+    void aTransactionThatMayPut_inWhateverBranchAndDepth_grows() {
+        assertThat(
+                        List.of(
+                                txn(List.of(DELETE, PUT), List.of()),
+                                txn(List.of(), List.of(PUT)),
+                                txn(List.of(nested(List.of(DELETE), List.of(PUT))), List.of()),
+                                txn(
+                                        List.of(
+                                                nested(
+                                                        List.of(nested(List.of(PUT), List.of())),
+                                                        List.of())),
+                                        List.of())))
+                .extracting(CommandFootprints::of)
+                .containsOnly(Footprint.GROWS);
+    }
+
+    @Test
+    void aTransactionThatOnlyDeletes_deletes() {
+        assertThat(
+                        List.of(
+                                txn(List.of(), List.of()),
+                                txn(List.of(DELETE), List.of(DELETE)),
+                                txn(List.of(nested(List.of(DELETE), List.of())), List.of())))
+                .extracting(CommandFootprints::of)
+                .containsOnly(Footprint.DELETES);
+    }
+
+    @Test
+    void aNewLeaseGrows_itsEndDeletes_andACompactionFrees() {
+        assertThat(CommandFootprints.of(new Command.GrantLease(ID, 1, 7, 60)))
+                .isEqualTo(Footprint.GROWS);
+        assertThat(CommandFootprints.of(new Command.RevokeLease(ID, 1, 7)))
+                .isEqualTo(Footprint.DELETES);
+        assertThat(CommandFootprints.of(new Command.Compact(ID, 1, 5))).isEqualTo(Footprint.FREES);
+    }
+
+    /// Else no table could be dropped on a full disk.
+    @Test
+    void ofSqlsRows_thoseOfTablesGrow_andThoseOfTheCatalogDoNot() {
+        assertThat(CommandFootprints.of(commit(Keyspace.TABLE))).isEqualTo(Footprint.GROWS);
+        assertThat(CommandFootprints.of(commit(Keyspace.CATALOG))).isEqualTo(Footprint.DELETES);
+    }
+
+    @Test
+    void aNewNameInTheCatalogGrows_butNoneThatTakesTheirPlace() {
+        var made = put(Keyspace.CATALOG, (byte) 'N', (byte) 1);
+        var gone = new Command.Write.Delete(Key.copyOf(Keyspace.CATALOG, (byte) 'N', (byte) 2));
+        assertThat(CommandFootprints.of(commit(made))).isEqualTo(Footprint.GROWS);
+        assertThat(CommandFootprints.of(commit(made, gone))).isEqualTo(Footprint.DELETES);
+    }
+
+    private static Command commit(byte keyspace) {
+        return commit(put(keyspace, (byte) 1));
+    }
+
+    private static Command commit(Command.Write... writes) {
+        return new Command.Commit(ID, 1, 1, List.of(writes), List.of(), List.of());
+    }
+
+    private static Command.Write put(byte... key) {
+        return new Command.Write.Put(Key.copyOf(key), new byte[1]);
+    }
+}

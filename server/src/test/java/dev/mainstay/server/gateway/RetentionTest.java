@@ -1,0 +1,144 @@
+package dev.mainstay.server.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.statemachine.LeaseListener;
+import dev.mainstay.statemachine.MvccStore;
+import dev.mainstay.statemachine.Store;
+import dev.mainstay.statemachine.StoreSettings;
+import dev.mainstay.statemachine.command.Command;
+import dev.mainstay.statemachine.command.Command.Write;
+import dev.mainstay.statemachine.command.CommandCodec;
+import dev.mainstay.statemachine.command.KvOp;
+import dev.mainstay.statemachine.feed.ChangeFeed;
+import dev.mainstay.statemachine.mvcc.Keyspace;
+import dev.mainstay.statemachine.storage.MemoryByteStore;
+import dev.mainstay.statemachine.storage.RocksByteStore;
+import dev.mainstay.statemachine.storage.RocksSettings;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The bound on the bytes of old versions, over a real store in which none is old by its time; and
+/// what slots keep.
+class RetentionTest {
+
+    private static final long MIB = 1 << 20;
+    private static final long NOW_MICROS = 1_800_000_000_000_000L;
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final TxnIds IDS = new TxnIds();
+
+    private static Store store;
+
+    /// A hundred megabytes: the newest 64 are kept for running transactions, whatever the bound.
+    @BeforeAll
+    static void overwriteAKey(@TempDir Path directory) {
+        var settings = new RocksSettings(32 * MIB, 16 * MIB, 1024 * MIB, 64, 2);
+        store =
+                MvccStore.open(
+                        RocksByteStore.open(directory, settings, () -> {}),
+                        new ChangeFeed(1),
+                        StoreSettings.DEFAULT,
+                        LeaseListener.NONE);
+        var value = new byte[(int) MIB];
+        new Random(1).nextBytes(value);
+        var put = new KvOp.Put(Keyspace.kv(new byte[] {'k'}), value, 0, false, false, false);
+        for (int i = 0; i < 100; i++) {
+            long since = store.position().revision();
+            apply(new Command.KvTxn(IDS.next(), since, List.of(), List.of(put), List.of()));
+        }
+        store.flush();
+    }
+
+    @AfterAll
+    static void close() {
+        store.close();
+    }
+
+    private static void apply(Command command) {
+        apply(store, command);
+    }
+
+    private static void apply(Store target, Command command) {
+        var commands = List.of(ByteBuffer.wrap(CommandCodec.encode(command)));
+        var _ = target.apply(target.position().index() + 1, 1, NOW_MICROS, commands, _ -> false);
+    }
+
+    /// Looks as often as it takes, and says to where each look has raised the floor.
+    private static List<Long> floorsUnder(long historyBytes, boolean isLeading) {
+        var kept = new GroupGateway.Kept(DAY, historyBytes, DAY, 1_000_000);
+        var floors =
+                new Retention(
+                        kept, () -> store, NOW_MICROS, () -> false, IDS, RetentionTest::apply);
+        var raised = new ArrayList<Long>();
+        while (true) {
+            long before = floor();
+            floors.look(isLeading, NOW_MICROS);
+            if (floor() == before) {
+                return raised;
+            }
+            raised.add(floor());
+        }
+    }
+
+    private static long floor() {
+        try (var view = store.openReadView()) {
+            return view.historyFloor();
+        }
+    }
+
+    @Test
+    void aSlot_keepsWhatIsTooOld_untilItIsGone() {
+        try (var small =
+                MvccStore.open(new MemoryByteStore(), new ChangeFeed(1), StoreSettings.DEFAULT)) {
+            var slot = Keyspace.SLOTS.from();
+            var kept = new GroupGateway.Kept(Duration.ZERO, 0, DAY, 1_000_000);
+            var floors =
+                    new Retention(
+                            kept, () -> small, NOW_MICROS, () -> false, IDS, c -> apply(small, c));
+            for (int i = 0; i < 5; i++) {
+                write(small, new Write.Put(slot, ByteBuffer.allocate(8).putLong(3).array()));
+            }
+            floors.look(true, NOW_MICROS);
+            floors.look(true, NOW_MICROS);
+            try (var view = small.openReadView()) {
+                assertThat(view.kvFloor()).isEqualTo(3);
+            }
+
+            write(small, new Write.Delete(slot));
+            floors.look(true, NOW_MICROS);
+
+            try (var view = small.openReadView()) {
+                assertThat(view.kvFloor()).isGreaterThan(3);
+            }
+        }
+    }
+
+    private static void write(Store target, Write write) {
+        long now = target.position().revision();
+        apply(
+                target,
+                new Command.Commit(IDS.next(), now, now, List.of(write), List.of(), List.of()));
+    }
+
+    @Test
+    void theLeader_forgetsATenthAtATimeUntilItFits_butNothingThatTransactionsNeed() {
+        // Revision 1 is the empty store.
+        assertThat(floorsUnder(0, true)).as("no bound").allMatch(floor -> floor == 1);
+        assertThat(floorsUnder(200 * MIB, true)).as("it fits").isEmpty();
+        assertThat(floorsUnder(MIB, false)).as("a follower").isEmpty();
+
+        assertThat(floorsUnder(85 * MIB, true)).hasSize(2);
+        assertThat(store.historyBytes()).isBetween(75 * MIB, 85 * MIB);
+
+        assertThat(floorsUnder(MIB, true)).endsWith(store.recentBound());
+        assertThat(store.historyBytes()).isGreaterThan(60 * MIB);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.mainstay.server.pgwire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.server.security.OwnAuthority;
+import dev.mainstay.server.security.Tls;
+import dev.mainstay.sql.session.Sessions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.Base64;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PgTlsTest {
+
+    @TempDir Path folder;
+
+    private final Sessions sessions = DevServer.sessions(3);
+    private OwnAuthority ours;
+    private Tls tls;
+    private PgPort near;
+    private PgPort far;
+
+    @BeforeEach
+    void open() throws IOException, SQLException {
+        ours = new OwnAuthority(folder);
+        tls = Tls.open(ours.first());
+        near = open(PgPort.Door.of(tls, true));
+        far = open(new PgPort.Door(_ -> false, tls, true));
+        try (var connection = connect(near, "disable", "");
+                var statement = connection.createStatement()) {
+            statement.execute("alter role postgres password 'open'");
+        }
+    }
+
+    private PgPort open(PgPort.Door door) throws IOException {
+        return PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, door);
+    }
+
+    @AfterEach
+    void close() {
+        near.close();
+        far.close();
+        sessions.close();
+    }
+
+    private Connection connect(PgPort port, String mode, String more) throws SQLException {
+        var url =
+                "jdbc:postgresql://127.0.0.1:%d/postgres?sslmode=%s&sslrootcert=%s%s"
+                        .formatted(port.port(), mode, folder.resolve("tls/ca.crt"), more);
+        return DriverManager.getConnection(url, "postgres", "open");
+    }
+
+    @Test
+    void othersMachines_comeInWithTlsOnly() throws SQLException {
+        assertThatThrownBy(() -> connect(far, "disable", ""))
+                .hasMessageContaining("connections from other machines must be encrypted");
+
+        for (var how : new String[] {"sslNegotiation=direct", "channelBinding=require"}) {
+            try (var connection = connect(far, "verify-full", "&" + how);
+                    var statement = connection.createStatement();
+                    var row = statement.executeQuery("select repeat('x', 100000)")) {
+                row.next();
+                assertThat(row.getString(1)).hasSize(100_000);
+            }
+        }
+    }
+
+    /// The driver wants keys in its own form.
+    private Connection connect(Tls.Pems client) throws IOException, SQLException {
+        var pem = Files.readString(client.key()).replaceAll("-----.*-----", "");
+        var key = Files.write(folder.resolve("key.pk8"), Base64.getMimeDecoder().decode(pem));
+        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+        return connect(
+                far, "verify-full", "&sslcert=%s&sslkey=%s".formatted(client.certificate(), key));
+    }
+
+    @Test
+    void aRevokedCertificate_endsItsSession_andBeginsNoOther() throws IOException, SQLException {
+        var gone = ours.client("gone");
+        try (var before = connect(gone);
+                var other = connect(ours.client("stays"))) {
+            ours.revoke(gone, tls);
+            far.look();
+
+            assertThat(before.isValid(0)).isFalse();
+            assertThat(other.isValid(0)).isTrue();
+        }
+        assertThatThrownBy(() -> connect(gone)).isInstanceOf(SQLException.class);
+    }
+}

@@ -1,0 +1,69 @@
+package dev.mainstay.server.sql.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.LogIndex;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.consensus.MemberStatus;
+import dev.mainstay.consensus.Role;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class LeaderWaitTest {
+
+    private static final MemberId SELF = new MemberId("n1", 1);
+    private static final MemberId OTHER = new MemberId("n2", 2);
+
+    private long silentMillis;
+    private long nanoTime;
+    private long step;
+
+    /// How many looks there were, and from which one on there is a leader.
+    private int looks;
+
+    private int ledFrom;
+
+    private final LeaderWait vacancy =
+            new LeaderWait(
+                    this::standing,
+                    () -> silentMillis,
+                    Duration.ofSeconds(1),
+                    () -> nanoTime += step);
+
+    private MemberStatus standing() {
+        var at = new LogIndex(1);
+        var leader = ++looks >= ledFrom ? OTHER : null;
+        return new MemberStatus(SELF, Role.FOLLOWER, 1, false, leader, at, at, at, at);
+    }
+
+    @Test
+    void whoConnectsDuringAnElection_waitsForTheLeader() {
+        vacancy.look();
+        ledFrom = looks + 3;
+
+        vacancy.await();
+
+        assertThat(looks).isEqualTo(ledFrom);
+    }
+
+    @Test
+    void aLeaderThatIsSilent_isNone_butNobodyWaitsForLong() {
+        vacancy.look();
+        silentMillis = 600;
+        step = TimeUnit.MILLISECONDS.toNanos(400);
+
+        vacancy.await();
+
+        assertThat(looks).isEqualTo(4);
+    }
+
+    @Test
+    void nobodyWaits_whereNobodyHasLedForLong() {
+        ledFrom = Integer.MAX_VALUE;
+
+        vacancy.await();
+
+        assertThat(looks).isZero();
+    }
+}

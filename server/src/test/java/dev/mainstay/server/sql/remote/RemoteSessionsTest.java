@@ -1,0 +1,243 @@
+package dev.mainstay.server.sql.remote;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.mainstay.consensus.Member;
+import dev.mainstay.consensus.MemberId;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.SessionLocks;
+import dev.mainstay.sql.txn.StoreDatabase;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.sql.txn.Transaction.Strength;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.statemachine.storage.ByteCursor;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Two nodes, and between them the way by which transactions of one have locks on the other.
+class RemoteSessionsTest {
+
+    private static final Member LEADER =
+            new Member(new MemberId("n1", 1), "n1:1", "n1:2", "n1:3", "n1:4");
+
+    private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
+    private final RemoteSessionService desk = new RemoteSessionService(7, eventLoop);
+    private final Server server =
+            InProcessServerBuilder.forName("route")
+                    .executor(eventLoop)
+                    .addService(desk.definition())
+                    .build();
+    private final ManagedChannel channel =
+            InProcessChannelBuilder.forName("route").executor(eventLoop).build();
+    private final LeaderLink link = new LeaderLink(7, _ -> channel, eventLoop);
+    private final MemoryReplica first = new MemoryReplica();
+    private final MemoryReplica second = new MemoryReplica(first).standby();
+    private final StoreDatabase leader = first.newDatabase();
+    private final StoreDatabase follower = second.newDatabase();
+
+    @BeforeEach
+    void open() throws IOException {
+        server.start();
+        desk.open(
+                new RemoteSessionService.Service(
+                        leader.locks(),
+                        question -> question,
+                        () -> {},
+                        () -> 0,
+                        (_, _) -> MemberProgress.NONE,
+                        question -> question,
+                        first::open,
+                        leader::exported,
+                        _ -> {}));
+        link.attach(() ->
+                new LeaderLink.Known(
+                        LEADER.id(), first.term(), 0, second.allows(Feature.FENCED_LOCKS)));
+        second.setWay(session -> link.place(LEADER, session, _ -> {}));
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        link.close();
+        channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
+        server.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
+        eventLoop.shutdown();
+    }
+
+    private static Transaction begin(StoreDatabase database) {
+        var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
+        transaction.beginStatement(true);
+        return transaction;
+    }
+
+    /// One that has locked its table, as every writer has before its first row.
+    private static Transaction writer(StoreDatabase database) {
+        var transaction = begin(database);
+        assertThat(transaction.relyOnTable(7, new byte[] {'c', 'r', 7})).isTrue();
+        return transaction;
+    }
+
+    private static byte[] key(int number) {
+        return new byte[] {'t', (byte) number};
+    }
+
+    private static void clash() {
+        throw new IllegalStateException("somebody was faster");
+    }
+
+    @Test
+    void rowsAreInserted_whileTheirLocksAreOnTheirWay() {
+        var inserting = writer(follower);
+        for (int i = 0; i < 100; i++) {
+            assertThat(inserting.lockSoon(key(i), Strength.UPDATE, RemoteSessionsTest::clash))
+                    .isTrue();
+            inserting.put(key(i), new byte[] {1});
+        }
+        inserting.settleLocks();
+
+        assertThat(begin(leader).lock(key(99), Strength.UPDATE, Wait.NEVER)).isFalse();
+        follower.commit(inserting);
+        assertThat(begin(leader).getCommitted(key(99))).isNotNull();
+    }
+
+    @Test
+    void whoInsertsARowThatAnotherIsInserting_waits_andHearsOfIt() throws Exception {
+        var faster = begin(leader);
+        faster.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        faster.put(key(1), new byte[] {1});
+        var slower = writer(follower);
+        for (int i = 0; i < 3; i++) {
+            assertThat(slower.lockSoon(key(i), Strength.UPDATE, RemoteSessionsTest::clash))
+                    .isTrue();
+        }
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var waiting = threads.submit(slower::settleLocks);
+            // Others of that node go on meanwhile.
+            assertThat(begin(follower).lock(key(9), Strength.UPDATE, Wait.BLOCK)).isTrue();
+            assertThat(waiting.isDone()).isFalse();
+            leader.commit(faster);
+
+            assertThatThrownBy(waiting::get).hasMessageContaining("somebody was faster");
+        }
+    }
+
+    @Test
+    void theLeadersState_isReadPageByPage_inBothDirections_andStaysAsItIs() {
+        var writer = begin(leader);
+        for (int i = 0; i < 100; i++) {
+            writer.put(key(i), new byte[5_000]);
+        }
+        leader.commit(writer);
+
+        try (var state = link.state(LEADER)) {
+            var later = begin(leader);
+            later.delete(key(50));
+            leader.commit(later);
+
+            assertThat(keys(state.records(key(0), key(90), false)))
+                    .isEqualTo(IntStream.range(0, 90).boxed().toList());
+            assertThat(keys(state.records(key(0), null, true)))
+                    .isEqualTo(IntStream.range(0, 100).boxed().toList().reversed());
+            assertThat(state.record(key(50))).hasSize(5_008);
+            assertThat(state.record(key(100))).isNull();
+            assertThat(state.position().revision()).isPositive();
+        }
+    }
+
+    private static List<Integer> keys(ByteCursor cursor) {
+        var keys = new ArrayList<Integer>();
+        while (cursor.next()) {
+            keys.add((int) cursor.key()[1]);
+        }
+        return keys;
+    }
+
+    @Test
+    void whoGivesUp_doesNotWaitForLocksThatItAskedFor() {
+        var holder = begin(leader);
+        holder.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        var other = writer(follower);
+        other.lockSoon(key(1), Strength.UPDATE, RemoteSessionsTest::clash);
+        other.lockSoon(key(2), Strength.UPDATE, RemoteSessionsTest::clash);
+
+        follower.rollback(other);
+
+        assertThat(holder.lock(key(2), Strength.UPDATE, Wait.BLOCK)).isTrue();
+    }
+
+    @Test
+    void locksAreFree_whenTheCommitOrUnlockHasReturned() {
+        var name = new SessionLocks.Name(1, false);
+        var there = follower.newSession(1);
+        var here = leader.newSession(2);
+        for (int i = 0; i < 200; i++) {
+            var writer = begin(follower);
+            writer.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+            follower.commit(writer);
+            var next = begin(leader);
+            assertThat(next.lock(key(1), Strength.UPDATE, Wait.NEVER)).isTrue();
+            leader.rollback(next);
+            for (var session : List.of(there, here)) {
+                assertThat(session.take(name, false, false, Wait.NEVER, 0, () -> {})).isTrue();
+                session.keep(Map.of(name, new SessionLocks.Kept(false, false)));
+            }
+        }
+    }
+
+    /// This test renews no lease, as a node that is frozen.
+    @Test
+    void aSilentNode_losesItsLocks_andCannotCommit() throws Exception {
+        var frozen = follower.begin(Isolation.READ_COMMITTED, false, 0, follower.newSession(1));
+        frozen.beginStatement(true);
+        frozen.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        frozen.put(key(2), new byte[] {1});
+        var other = leader.begin(Isolation.READ_COMMITTED, false, 0, leader.newSession(2));
+        other.beginStatement(true);
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var waiting = threads.submit(() -> other.lock(key(1), Strength.UPDATE, Wait.BLOCK));
+            while (other.awaitedLock() == null && !waiting.isDone()) {
+                Thread.onSpinWait();
+            }
+            assertThat(leader.lockOwners().blockers(2)).containsExactly(1);
+            assertThat(waiting.get()).isTrue();
+        }
+        leader.commit(other);
+        assertThatThrownBy(() -> follower.commit(frozen))
+                .isInstanceOf(SqlException.class)
+                .hasMessageContaining("could not serialize");
+        assertThat(begin(leader).getCommitted(key(2))).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, Feature.NEWEST_FORMAT})
+    void aSavepoint_givesBackLaterLocks_inEveryFormat(int format) {
+        first.setFormat(format);
+        second.setFormat(format);
+        var there = writer(follower);
+        there.lock(key(1), Strength.UPDATE, Wait.BLOCK);
+        int mark = there.mark();
+        there.lock(key(2), Strength.UPDATE, Wait.BLOCK);
+        there.rollbackTo(mark);
+        var here = begin(leader);
+        assertThat(here.lock(key(2), Strength.UPDATE, Wait.BLOCK)).isTrue();
+        assertThat(here.lock(key(1), Strength.UPDATE, Wait.NEVER)).isFalse();
+    }
+}

@@ -1,0 +1,171 @@
+package dev.mainstay.server.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.consensus.Await;
+import dev.mainstay.server.kv.json.JsonGateway;
+import dev.mainstay.server.kv.watch.TestGateway;
+import dev.mainstay.server.telemetry.Metrics;
+import dev.mainstay.statemachine.feed.ChangeFeed;
+import io.grpc.ConnectivityState;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.Status.Code;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class GrpcPortTest {
+
+    /// One question to a peer answers the reads of many clients.
+    @Test
+    void aCallToAPeer_goesOn_whenTheClientsCallThatStartedItIsOver() throws Exception {
+        var threads = new NodeThreads();
+        var server =
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .addService(new HealthStatusManager().getHealthService())
+                        .build()
+                        .start();
+        var channel =
+                new GrpcPort(threads, 7, new Metrics().calls())
+                        .connect("127.0.0.1:" + server.getPort());
+        try (var over = Context.current().withCancellation()) {
+            over.cancel(Status.CANCELLED.asException());
+            var question = HealthCheckRequest.getDefaultInstance();
+
+            var answer = over.call(() -> HealthGrpc.newBlockingStub(channel).check(question));
+
+            assertThat(answer.getStatus()).isEqualTo(ServingStatus.SERVING);
+        } finally {
+            channel.shutdownNow();
+            server.shutdownNow();
+            threads.close();
+        }
+    }
+
+    /// Clients of etcd take any other end for the one that they asked for, and do not come back.
+    @Test
+    void callsThatRun_endAsUnavailable_whenTheNodeStops() throws Exception {
+        var threads = new NodeThreads();
+        var port = new GrpcPort(threads, 7, new Metrics().calls());
+        var silent = new Silent();
+        var gateway = new TestGateway(new ChangeFeed(1));
+        port.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(silent.bindService()),
+                List.of(),
+                1 << 20,
+                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+        var channel = port.connect("127.0.0.1:" + port.number());
+        try {
+            var question = HealthCheckRequest.getDefaultInstance();
+            var stream = new End();
+            var unary = new End();
+            HealthGrpc.newStub(channel).watch(question, stream);
+            HealthGrpc.newStub(channel).check(question, unary);
+            silent.calls.acquire(2);
+
+            port.drain(System.nanoTime());
+            port.close();
+
+            assertThat(stream.status.get(60, TimeUnit.SECONDS)).isEqualTo(Code.UNAVAILABLE);
+            assertThat(unary.status.get(60, TimeUnit.SECONDS)).isEqualTo(Code.UNAVAILABLE);
+        } finally {
+            channel.shutdownNow();
+            gateway.close();
+            threads.close();
+        }
+    }
+
+    @Test
+    void aCall_isAnswered_ifItsClientHadNotHeardYetThatTheNodeStops() throws Exception {
+        var threads = new NodeThreads();
+        var clientThreads = new NodeThreads();
+        var port = new GrpcPort(threads, 7, new Metrics().calls());
+        var gateway = new TestGateway(new ChangeFeed(1));
+        port.open(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                List.of(new HealthStatusManager().getHealthService().bindService()),
+                List.of(),
+                1 << 20,
+                channel -> new JsonGateway(channel, gateway, () -> "", 1 << 20));
+        var channel =
+                new GrpcPort(clientThreads, 7, new Metrics().calls())
+                        .connect("127.0.0.1:" + port.number());
+        try {
+            Await.until("connected", () -> channel.getState(true) == ConnectivityState.READY);
+            var stall = new Semaphore(0);
+            clientThreads.eventLoop().execute(stall::acquireUninterruptibly);
+            var answer =
+                    HealthGrpc.newFutureStub(channel)
+                            .check(HealthCheckRequest.getDefaultInstance());
+            var stop =
+                    new FutureTask<>(() -> {
+                        port.drain(System.nanoTime() + TimeUnit.MINUTES.toNanos(1));
+                        port.close();
+                        return true;
+                    });
+            var stopping = Thread.ofPlatform().start(stop);
+            Await.until(
+                    "it waits",
+                    () -> stop.isDone() || stopping.getState() == Thread.State.TIMED_WAITING);
+
+            stall.release();
+
+            assertThat(answer.get(60, TimeUnit.SECONDS).getStatus())
+                    .isEqualTo(ServingStatus.SERVING);
+            assertThat(stop.get(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            channel.shutdownNow();
+            gateway.close();
+            threads.close();
+            clientThreads.close();
+        }
+    }
+
+    /// Answers nothing.
+    private static final class Silent extends HealthGrpc.HealthImplBase {
+        final Semaphore calls = new Semaphore(0);
+
+        @Override
+        public void check(HealthCheckRequest asked, StreamObserver<HealthCheckResponse> answer) {
+            calls.release();
+        }
+
+        @Override
+        public void watch(HealthCheckRequest asked, StreamObserver<HealthCheckResponse> answers) {
+            calls.release();
+        }
+    }
+
+    /// How a call ended.
+    private static final class End implements StreamObserver<HealthCheckResponse> {
+        final CompletableFuture<Code> status = new CompletableFuture<>();
+
+        @Override
+        public void onNext(HealthCheckResponse answer) {}
+
+        @Override
+        public void onError(Throwable failure) {
+            status.complete(Status.fromThrowable(failure).getCode());
+        }
+
+        @Override
+        public void onCompleted() {
+            status.complete(Code.OK);
+        }
+    }
+}

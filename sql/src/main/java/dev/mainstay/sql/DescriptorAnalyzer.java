@@ -1,0 +1,98 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.plan.PlanContext;
+import dev.mainstay.sql.plan.RowRuleReader;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.service.DomainConstraints;
+import dev.mainstay.sql.service.TableRules;
+import dev.mainstay.sql.type.Formats;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The SQL in descriptors, analyzed: defaults, checks, what indexes compute. Belongs to one
+/// session.
+final class DescriptorAnalyzer implements TableRules, DomainConstraints {
+
+    private final Env env;
+
+    DescriptorAnalyzer(Env env) {
+        this.env = env;
+    }
+
+    /// See [PlanContext#read].
+    static Expr read(CatalogView catalog, Relation table, String sql, int type, int typmod) {
+        return new Analyzer(new AnalyzerContext(catalog, Formats.DEFAULT))
+                .readExpression(sql, table, DdlExpressionKind.CHECK, type, typmod);
+    }
+
+    @Override
+    public Plan.RowRules of(Relation table) {
+        var catalog = env.catalog();
+        return RowRuleReader.read(
+                table,
+                new PlanContext() {
+                    @Override
+                    public CatalogView catalog() {
+                        return catalog;
+                    }
+
+                    @Override
+                    public Expr read(Relation relation, String sql, int type, int typmod) {
+                        return DescriptorAnalyzer.read(catalog, relation, sql, type, typmod);
+                    }
+                });
+    }
+
+    @Override
+    public Expr assigned(Expr value, Relation.Column column) {
+        return new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
+                .assigned(value, column);
+    }
+
+    @Override
+    public Expr triggerCondition(Relation table, String sql) {
+        var condition =
+                new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
+                        .readTriggerCondition(sql, table);
+        return slots(condition, table.columns().size());
+    }
+
+    private static Expr slots(Expr expression, int whole) {
+        if (!(expression instanceof Expr.Var column)) {
+            return ExprTree.map(expression, part -> slots(part, whole));
+        }
+        int place = column.attribute() == 0 ? whole : column.attribute() - 1;
+        return new Expr.Slot(column.entry() - 1, place, column.type(), column.typmod());
+    }
+
+    @Override
+    public @Nullable Expr defaultOf(Relation table, int column) {
+        return new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT))
+                .defaultOf(table, table.column(column));
+    }
+
+    @Override
+    public List<Check> checks(int domain) {
+        var type = env.catalog().userType(domain);
+        var checks = new ArrayList<Check>();
+        if (type != null) {
+            var analyzer = new Analyzer(new AnalyzerContext(env.catalog(), Formats.DEFAULT));
+            for (var check : type.checks()) {
+                var condition =
+                        analyzer.readDomainCheck(
+                                check.expression(), type.base(), type.baseTypmod());
+                checks.add(new Check(check.name(), condition));
+            }
+        }
+        return checks;
+    }
+}

@@ -1,0 +1,153 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.ast.SessionStmt;
+import dev.mainstay.sql.ast.SessionStmt.ReindexObjectType;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.ddl.DdlContext;
+import dev.mainstay.sql.ddl.DdlExecutor;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// REINDEX and CLUSTER check that the objects exist and belong to the user, and take PostgreSQL's
+/// locks. The store looks after itself, so only indexes that call a user's function are built
+/// again.
+final class ReindexAndCluster {
+
+    private final CatalogView catalog;
+    private final Transaction transaction;
+    private final @Nullable RolePrivileges rights;
+
+    ReindexAndCluster(Env env, Transaction transaction) {
+        this.transaction = transaction;
+        this.catalog = env.catalog();
+        var role = catalog.role(env.session().backend().currentRole());
+        this.rights = role == null ? null : new RolePrivileges(catalog, role);
+    }
+
+    boolean owns(int owner) {
+        return rights != null && rights.isMemberOf(owner);
+    }
+
+    /// Locks one table until the transaction ends. Several tables are only waited for in turn,
+    /// since PostgreSQL gives each a transaction of its own. Answers the tables that could be
+    /// locked.
+    List<Relation> lock(Collection<Relation> tables, int mode, Wait wait) {
+        var locked = new ArrayList<Relation>();
+        for (var table : tables.stream().sorted(Comparator.comparingInt(Relation::oid)).toList()) {
+            int mark = transaction.mark();
+            if (transaction.lockTable(table.oid(), table.key().bytes(), mode, wait)) {
+                locked.add(table);
+            }
+            if (tables.size() > 1) {
+                transaction.rollbackTo(mark);
+            }
+        }
+        return locked;
+    }
+
+    /// @param schema 0 for all
+    private List<Relation> indexed(int schema) {
+        return catalog.relations().stream()
+                .filter(table -> Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0)
+                .filter(table -> table.session() == 0 && !table.indexes().isEmpty())
+                .filter(table -> schema == 0 || table.namespace() == schema)
+                .toList();
+    }
+
+    void reindex(SessionStmt.ReindexStmt statement, DdlContext ddl) {
+        var name = statement.name();
+        var relation = statement.relation();
+        List<Relation> tables;
+        if (relation != null) {
+            boolean isIndex = statement.kind() == ReindexObjectType.INDEX;
+            tables = List.of(check(relation, isIndex));
+        } else if (statement.kind() == ReindexObjectType.SCHEMA && name != null) {
+            var schema = catalog.namespace(name);
+            if (schema == null) {
+                throw new SqlException(
+                        SqlState.INVALID_SCHEMA_NAME, "schema \"" + name + "\" does not exist");
+            }
+            checkOwner(schema.owner(), "schema " + name);
+            tables = indexed(schema.oid());
+        } else {
+            if (name != null && !name.equals(BuiltInObjects.DATABASE_NAME)) {
+                throw new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "can only reindex the currently open database");
+            }
+            checkOwner(BuiltInObjects.SUPERUSER, "database " + BuiltInObjects.DATABASE_NAME);
+            tables = statement.kind() == ReindexObjectType.SYSTEM ? List.of() : indexed(0);
+        }
+        var index =
+                relation != null && statement.kind() == ReindexObjectType.INDEX
+                        ? relation.relname()
+                        : null;
+        tables.forEach(table -> DdlExecutor.reindex(table, index, ddl));
+        boolean isConcurrent =
+                statement.params().stream()
+                        .anyMatch(option -> option.defname().equals("concurrently"));
+        lock(
+                tables,
+                isConcurrent ? TableLockMode.SHARE_UPDATE_EXCLUSIVE : TableLockMode.SHARE,
+                Wait.BLOCK);
+    }
+
+    void cluster(RangeVar table, @Nullable String index) {
+        var found = check(table, false);
+        lock(List.of(found), TableLockMode.ACCESS_EXCLUSIVE, Wait.BLOCK);
+        if (index != null && found.indexes().stream().noneMatch(i -> i.name().equals(index))) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT,
+                    "index \"%s\" for table \"%s\" does not exist".formatted(index, found.name()));
+        }
+    }
+
+    /// The table, or that of the index.
+    private Relation check(RangeVar name, boolean isIndex) {
+        var schema = name.schemaname();
+        var namespace = schema == null ? null : catalog.namespace(schema);
+        var path =
+                schema == null
+                        ? catalog.searchPath()
+                        : namespace == null ? List.<Integer>of() : List.of(namespace.oid());
+        for (int searched : path) {
+            var table = catalog.relation(searched, name.relname());
+            var ofIndex = catalog.tableOfIndex(searched, name.relname());
+            var found = isIndex ? ofIndex : table;
+            if (found != null) {
+                checkOwner(found.owner(), (isIndex ? "index " : "table ") + name.relname());
+                return found;
+            }
+            if (table != null || ofIndex != null) {
+                throw new SqlException(
+                        SqlState.WRONG_OBJECT_TYPE,
+                        "\"%s\" is not %s"
+                                .formatted(
+                                        name.relname(),
+                                        isIndex ? "an index" : "a table or materialized view"));
+            }
+        }
+        throw new SqlException(
+                SqlState.UNDEFINED_TABLE, "relation \"" + name.text() + "\" does not exist");
+    }
+
+    private void checkOwner(int owner, String what) {
+        if (!owns(owner)) {
+            throw new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, "must be owner of " + what);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.execute.TableAccess;
+import dev.mainstay.sql.execute.expression.ConstantFolding;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.plan.CatalogStatistics;
+import dev.mainstay.sql.plan.PlanContext;
+import dev.mainstay.sql.plan.SizedStatistics;
+import dev.mainstay.sql.plan.Statistics;
+import dev.mainstay.sql.query.Expr;
+import org.jspecify.annotations.Nullable;
+
+/// What the planner learns of the session for which it plans.
+final class SessionPlanContext implements PlanContext {
+
+    private static final @Nullable Object[] NO_ARGUMENTS = {};
+    private static final long MEMORY = 1 << 20;
+
+    private final Env env;
+    private final TableAccess tables;
+    private @Nullable Execution execution;
+
+    SessionPlanContext(Env env, TableAccess tables) {
+        this.env = env;
+        this.tables = tables;
+    }
+
+    @Override
+    public CatalogView catalog() {
+        return env.catalog();
+    }
+
+    @Override
+    public Statistics statistics() {
+        var analyzed = new CatalogStatistics(catalog());
+        var sizes = env.engine().sizes();
+        return new SizedStatistics(analyzed, catalog(), sizes::roughBytes);
+    }
+
+    @Override
+    public Expr.@Nullable Const fold(Expr expression) {
+        var shared = execution;
+        if (shared == null) {
+            shared =
+                    new Execution(
+                            env,
+                            null,
+                            tables,
+                            NO_ARGUMENTS,
+                            new StatementMemory(MEMORY, Runtime.getRuntime().maxMemory() / 8));
+            execution = shared;
+        }
+        return ConstantFolding.fold(expression, shared);
+    }
+
+    @Override
+    public Expr read(Relation table, String sql, int type, int typmod) {
+        return DescriptorAnalyzer.read(catalog(), table, sql, type, typmod);
+    }
+
+    @Override
+    public boolean isEnabled(String setting) {
+        return !"off".equals(env.setting(setting));
+    }
+}

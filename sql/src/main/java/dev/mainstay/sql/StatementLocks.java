@@ -1,0 +1,70 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.query.TableUse;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/// The locks that a statement takes on its tables and views before it runs, in PostgreSQL's modes.
+record StatementLocks(List<Lock> locks) {
+    static final StatementLocks NONE = new StatementLocks(List.of());
+
+    record Lock(int relation, int mode) {}
+
+    /// The written table comes first, as in PostgreSQL. Nobody changes the built-in relations, and
+    /// no other session uses a temporary one.
+    static StatementLocks of(List<TableUse> accesses, CatalogView catalog) {
+        return new StatementLocks(
+                accesses.stream()
+                        .filter(access -> isShared(access.relation(), catalog))
+                        .sorted(Comparator.comparing(a -> a.purpose() != TableUse.Purpose.WRITE))
+                        .map(access -> new Lock(access.relation(), mode(access.purpose())))
+                        .distinct()
+                        .toList());
+    }
+
+    static StatementLocks forReading(Collection<Integer> relations, CatalogView catalog) {
+        return new StatementLocks(
+                relations.stream()
+                        .filter(oid -> isShared(oid, catalog))
+                        .map(oid -> new Lock(oid, TableLockMode.ACCESS_SHARE))
+                        .toList());
+    }
+
+    private static boolean isShared(int oid, CatalogView catalog) {
+        var relation = catalog.relation(oid);
+        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0
+                && relation != null
+                && relation.session() == 0;
+    }
+
+    private static int mode(TableUse.Purpose purpose) {
+        return switch (purpose) {
+            case READ -> TableLockMode.ACCESS_SHARE;
+            case LOCK_ROWS -> TableLockMode.ROW_SHARE;
+            case WRITE -> TableLockMode.ROW_EXCLUSIVE;
+        };
+    }
+
+    /// False if DDL has changed one of the tables since the snapshot.
+    ///
+    /// @param mayReadOld whether such a change does not matter for a table that is only read
+    boolean take(Transaction transaction, boolean mayReadOld) {
+        var tables = transaction.tables();
+        for (var lock : locks) {
+            var descriptor = CatalogKeys.relation(lock.relation).bytes();
+            boolean isCurrent =
+                    lock.mode == TableLockMode.ACCESS_SHARE
+                            ? tables.lockForReading(lock.relation, descriptor) || mayReadOld
+                            : tables.use(lock.relation, descriptor, lock.mode);
+            if (!isCurrent) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

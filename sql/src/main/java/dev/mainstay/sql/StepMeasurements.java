@@ -1,0 +1,48 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.execute.StepStatistics;
+import dev.mainstay.sql.plan.explain.ActualFigures;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a step really did, as EXPLAIN ANALYZE words it.
+final class StepMeasurements {
+
+    private static final double MILLI = 1e6;
+
+    private StepMeasurements() {}
+
+    /// Null for a step that never ran.
+    static @Nullable ActualFigures of(@Nullable StepStatistics actual) {
+        if (actual == null || actual.loops == 0) {
+            return null;
+        }
+        return new ActualFigures(
+                actual.startupNanos / MILLI / actual.loops,
+                actual.totalNanos / MILLI / actual.loops,
+                (double) actual.rows / actual.loops,
+                actual.loops,
+                notes(actual));
+    }
+
+    private static Map<String, String> notes(StepStatistics actual) {
+        var notes = new LinkedHashMap<String, String>();
+        if (actual.sortMethod != null) {
+            var place = actual.isOnDisk ? "Disk" : "Memory";
+            notes.put(
+                    "Sort Method",
+                    actual.sortMethod + "  " + place + ": " + actual.kilobytes + "kB");
+        }
+        if (actual.removedByJoinFilter > 0) {
+            notes.put(
+                    "Rows Removed by Join Filter",
+                    Long.toString(actual.removedByJoinFilter / actual.loops));
+        }
+        if (actual.removedByFilter > 0) {
+            notes.put(
+                    "Rows Removed by Filter", Long.toString(actual.removedByFilter / actual.loops));
+        }
+        return notes;
+    }
+}

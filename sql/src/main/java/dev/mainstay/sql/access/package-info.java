@@ -1,0 +1,6 @@
+/// Privilege checks for the whole engine. [AccessControl] checks each run of a statement, and
+/// [RolePrivileges] computes what one role may do.
+@NullMarked
+package dev.mainstay.sql.access;
+
+import org.jspecify.annotations.NullMarked;

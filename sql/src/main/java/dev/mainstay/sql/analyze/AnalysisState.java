@@ -1,0 +1,105 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Expression.FuncCall;
+import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.query.Expr;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What all query levels of one statement share: the catalog, the schemas in which names are looked
+/// up, the parameters, and the rules that depend on nothing else. One thread.
+final class AnalysisState {
+
+    final AnalyzerContext context;
+    final CatalogView catalog;
+    final List<Integer> searchPath;
+    final ParameterTypes parameters;
+    final TypeCatalog types;
+    final LiteralAnalyzer constants;
+    final Coercions coercions;
+    final CommonType commonType;
+    final OperatorLookup operations;
+    final FunctionLookup functions;
+
+    /// What each reference to a whole row of type record is made of, for casts to a named type.
+    final IdentityHashMap<Expr, NamespaceItem> wholeRows = new IdentityHashMap<>();
+
+    /// What CALL calls; all other calls mean functions.
+    @Nullable FuncCall procedureCall;
+
+    /// Whether a view in FROM is replaced by its query; see [Analyzer#forDefinitions].
+    final boolean expandsViews;
+
+    /// The views whose definitions enclose the analyzed text, from the outside in.
+    final List<Integer> enclosingViews;
+
+    AnalysisState(AnalyzerContext context, boolean expandsViews) {
+        this(
+                context,
+                context.catalog().searchPath(),
+                ParameterTypes.of(context),
+                expandsViews,
+                List.of());
+    }
+
+    private AnalysisState(
+            AnalyzerContext context,
+            List<Integer> searchPath,
+            ParameterTypes parameters,
+            boolean expandsViews,
+            List<Integer> enclosingViews) {
+        this.expandsViews = expandsViews;
+        this.enclosingViews = enclosingViews;
+        this.context = context;
+        this.catalog = context.catalog();
+        this.searchPath = searchPath;
+        this.parameters = parameters;
+        this.types = new TypeCatalog(catalog);
+        this.constants = new LiteralAnalyzer(this);
+        this.coercions = new Coercions(this);
+        this.commonType = new CommonType(this);
+        this.operations = new OperatorLookup(this);
+        this.functions = new FunctionLookup(this);
+    }
+
+    /// For the text of views and defaults, whose names are qualified.
+    AnalysisState ofStoredText() {
+        return ofStoredText(enclosingViews);
+    }
+
+    /// For the definition of the view with this oid.
+    AnalysisState ofView(int view) {
+        var views = new ArrayList<>(enclosingViews);
+        views.add(view);
+        return ofStoredText(views);
+    }
+
+    private AnalysisState ofStoredText(List<Integer> views) {
+        var plain = new AnalyzerContext(catalog, context.formats());
+        return new AnalysisState(plain, STORED_PATH, ParameterTypes.none(), expandsViews, views);
+    }
+
+    private static final List<Integer> STORED_PATH = List.of(11);
+
+    int resolve(TypeName name) {
+        return TypeResolver.resolve(name, catalog, searchPath).type();
+    }
+
+    /// The statement names something of this schema.
+    void use(@Nullable String schema) {
+        var namespace = schema == null ? null : catalog.namespace(schema);
+        if (namespace != null) {
+            context.schemas().accept(namespace.oid());
+        }
+    }
+
+    /// Whether it is the session's temporary schema. Functions are found there only by its name:
+    /// else anybody could put one in the way of code that runs as its owner.
+    boolean isTemporary(int namespace) {
+        var temporary = catalog.namespace("pg_temp");
+        return temporary != null && temporary.oid() == namespace;
+    }
+}

@@ -1,0 +1,242 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Expression.Indirection;
+import dev.mainstay.sql.ast.Expression.Indirection.AIndices;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Expr;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Fits expressions to the columns that they are written to, or to places inside of those.
+final class AssignmentAnalyzer {
+
+    /// A column to write, or a place in it.
+    ///
+    /// @param steps subscripts and fields behind the column's name
+    /// @param location from 1
+    record Place(int attribute, String name, List<Indirection> steps, int location) {}
+
+    private AssignmentAnalyzer() {}
+
+    /// The new value of the whole column.
+    ///
+    /// @param present what it is before: for a place inside
+    static Expr assign(
+            QueryScope scope, TargetTables.Written table, Place place, Expr value, Expr present) {
+        var column = table.column(place.attribute());
+        if (value instanceof Expr.Default(_, _, int location)) {
+            if (!place.steps().isEmpty()) {
+                var part =
+                        place.steps().getFirst() instanceof AIndices
+                                ? "an array element"
+                                : "a subfield";
+                throw new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "cannot set " + part + " to DEFAULT")
+                        .at(place.location());
+            }
+            return new Expr.Default(column.type(), column.typmod(), location);
+        }
+        if (!place.steps().isEmpty()) {
+            return inside(
+                    scope,
+                    present,
+                    new Slot(place.name(), column.type(), column.typmod()),
+                    place.steps(),
+                    value,
+                    place.location(),
+                    false);
+        }
+        var coerced =
+                scope.analysis.coercions.toTarget(
+                        value, column.type(), column.typmod(), CoercionMode.assignment(0));
+        if (coerced == null) {
+            throw mismatch(scope, "column", column.name(), column.type(), value)
+                    .at(ExprLocations.of(value));
+        }
+        return coerced;
+    }
+
+    /// Whether it puts something into a part of a column.
+    static boolean isStore(Expr expression) {
+        return switch (expression) {
+            case Expr.FieldStore _ -> true;
+            case Expr.Subscript subscript -> subscript.value() != null;
+            case Expr.CoerceToDomain domain -> isStore(domain.argument());
+            default -> false;
+        };
+    }
+
+    /// The value that is stored, without the store around it.
+    static Expr stored(Expr assigned) {
+        return switch (assigned) {
+            case Expr.FieldStore store -> stored(store.values().getFirst());
+            case Expr.Subscript store when store.value() != null -> stored(store.value());
+            case Expr.CoerceToDomain domain when isStore(domain) -> stored(domain.argument());
+            default -> assigned;
+        };
+    }
+
+    /// The new value of a variable, of which a place inside gets `value`.
+    static Expr store(
+            QueryScope scope, Expr container, String name, List<Indirection> steps, Expr value) {
+        var slot = new Slot(name, container.type(), container.typmod());
+        return inside(scope, container, slot, steps, value, 0, false);
+    }
+
+    /// What is written to: a column or a part of one.
+    private record Slot(String name, int type, int typmod) {}
+
+    private static SqlException mismatch(
+            QueryScope scope, String what, String name, int type, Expr value) {
+        var types = scope.analysis.types;
+        return new SqlException(
+                        SqlState.DATATYPE_MISMATCH,
+                        "%s \"%s\" is of type %s but expression is of type %s"
+                                .formatted(what, name, types.name(type), types.name(value.type())))
+                .withHint("You will need to rewrite or cast the expression.");
+    }
+
+    /// `container` after `value` was put into the place that the steps lead to.
+    private static Expr inside(
+            QueryScope scope,
+            Expr container,
+            Slot slot,
+            List<Indirection> steps,
+            Expr value,
+            int location,
+            boolean isElement) {
+        if (steps.isEmpty()) {
+            return last(scope, slot, value, location, isElement);
+        }
+        if (steps.getFirst() instanceof AIndices) {
+            return element(scope, container, slot, steps, value, location);
+        }
+        if (!(steps.getFirst() instanceof Indirection.Field(var name))) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "row expansion via \"*\" is not supported here")
+                    .at(location);
+        }
+        return field(scope, container, slot, name, steps, value, location);
+    }
+
+    private static Expr last(
+            QueryScope scope, Slot slot, Expr value, int location, boolean isElement) {
+        var coerced =
+                scope.analysis.coercions.toTarget(
+                        value, slot.type(), slot.typmod(), CoercionMode.assignment(0));
+        if (coerced == null) {
+            var types = scope.analysis.types;
+            throw (isElement
+                            ? new SqlException(
+                                            SqlState.DATATYPE_MISMATCH,
+                                            ("subscripted assignment to \"%s\" requires type %s but"
+                                                            + " expression is of type %s")
+                                                    .formatted(
+                                                            slot.name(),
+                                                            types.name(slot.type()),
+                                                            types.name(value.type())))
+                                    .withHint("You will need to rewrite or cast the expression.")
+                            : mismatch(scope, "subfield", slot.name(), slot.type(), value))
+                    .at(location);
+        }
+        return coerced;
+    }
+
+    private static Expr element(
+            QueryScope scope,
+            Expr container,
+            Slot slot,
+            List<Indirection> steps,
+            Expr value,
+            int location) {
+        var indices = new ArrayList<AIndices>();
+        for (var step : steps) {
+            if (!(step instanceof AIndices index)) {
+                break;
+            }
+            indices.add(index);
+        }
+        var rest = steps.subList(indices.size(), steps.size());
+        var types = scope.analysis.types;
+        int base = ArrayAndFieldAnalyzer.containerType(types, slot.type());
+        // Finds out the type of the place, and analyzes the subscripts.
+        var read =
+                (Expr.Subscript) ArrayAndFieldAnalyzer.subscript(scope, container, indices, null);
+        int typmod = types.baseTypmod(slot.type(), slot.typmod());
+        var inner =
+                inside(
+                        scope,
+                        read,
+                        new Slot(slot.name(), read.type(), typmod),
+                        rest,
+                        value,
+                        location,
+                        rest.isEmpty());
+        var stored =
+                new Expr.Subscript(
+                        container,
+                        read.upper(),
+                        read.lower(),
+                        read.isSlice(),
+                        inner,
+                        base,
+                        typmod,
+                        location);
+        return backToDomain(scope, stored, slot, location);
+    }
+
+    private static Expr field(
+            QueryScope scope,
+            Expr container,
+            Slot slot,
+            String name,
+            List<Indirection> steps,
+            Expr value,
+            int location) {
+        var types = scope.analysis.types;
+        if (!types.isComposite(slot.type())) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            ("cannot assign to field \"%s\" of column \"%s\" because its type %s is"
+                                            + " not a composite type")
+                                    .formatted(name, slot.name(), types.name(slot.type())))
+                    .at(location);
+        }
+        var fields = RowFieldLookup.ofType(scope.analysis, slot.type());
+        for (int i = 0; fields != null && i < fields.size(); i++) {
+            var field = fields.get(i);
+            if (field.name().equals(name)) {
+                var read = new Expr.Field(container, i + 1, field.type(), field.typmod(), location);
+                var inner =
+                        inside(
+                                scope,
+                                read,
+                                new Slot(name, field.type(), field.typmod()),
+                                steps.subList(1, steps.size()),
+                                value,
+                                location,
+                                false);
+                var stored =
+                        new Expr.FieldStore(
+                                container, List.of(inner), List.of(i + 1), types.base(slot.type()));
+                return backToDomain(scope, stored, slot, location);
+            }
+        }
+        throw new SqlException(
+                        SqlState.UNDEFINED_COLUMN,
+                        ("cannot assign to field \"%s\" of column \"%s\" because there is no such"
+                                        + " column in data type %s")
+                                .formatted(name, slot.name(), types.name(slot.type())))
+                .at(location);
+    }
+
+    private static Expr backToDomain(QueryScope scope, Expr stored, Slot slot, int location) {
+        return stored.type() == slot.type()
+                ? stored
+                : scope.analysis.coercions.toType(
+                        stored, slot.type(), slot.typmod(), CoercionMode.assignment(location));
+    }
+}

@@ -1,0 +1,249 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.PreparableStmt.OverridingKind;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.Query.Target;
+import dev.mainstay.sql.query.RangeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Puts the columns' defaults in, where a statement says DEFAULT or nothing at all.
+final class ColumnDefaults {
+
+    private ColumnDefaults() {}
+
+    /// Completes the targets of an INSERT or an UPDATE. A column that then has none becomes NULL,
+    /// or what it is generated as.
+    static void complete(QueryScope scope, TargetTables.Written table, OverridingKind override) {
+        var query = scope.query;
+        var relation = table.relation();
+        boolean isInsert = query.command == Query.Command.INSERT;
+        if (isInsert && table.view() != null) {
+            checkComputedDefaults(table.view());
+        }
+        query.targets.forEach(target -> query.writtenColumns.add(target.attribute()));
+        var completed = new ArrayList<Target>();
+        for (var column : relation.columns()) {
+            if (column.isDropped()) {
+                continue;
+            }
+            var target = find(query.targets, column.number());
+            boolean isDefault =
+                    target == null
+                            ? isInsert
+                            : target.expression() instanceof Expr.Default
+                                    || isAllDefault(scope, target.expression());
+            if (target != null && !isDefault) {
+                isDefault = checkWritable(column, isInsert, override);
+            }
+            if (column.isGenerated()) {
+                if (target != null) {
+                    fillValues(scope, table, column, target.expression(), true);
+                }
+                continue;
+            }
+            var expression =
+                    isDefault
+                            ? of(scope.analysis, table, column)
+                            : target == null ? null : target.expression();
+            if (isDefault && expression == null && !isInsert) {
+                expression = new Expr.Const(column.type(), column.typmod(), null, 0);
+            }
+            if (expression != null) {
+                completed.add(
+                        new Target(expression, column.name(), 0, false, column.number(), 0, 0));
+            }
+            if (target != null && isInsert) {
+                fillValues(scope, table, column, target.expression(), isDefault);
+            }
+        }
+        query.targets = completed;
+    }
+
+    /// A default of a column that a view computes could go nowhere.
+    private static void checkComputedDefaults(TargetTables.View view) {
+        for (int i = 0; i < view.columns().size(); i++) {
+            var column = view.relation().columns().get(i);
+            if (column.defaultText() != null && !(view.columns().get(i) instanceof Expr.Var)) {
+                throw UpdatableViews.notWritable(
+                        Query.Command.INSERT, view.relation(), column.name());
+            }
+        }
+    }
+
+    /// The assignments of ON CONFLICT DO UPDATE with defaults put in.
+    static List<Target> assignments(
+            AnalysisState analysis, Relation relation, List<Target> targets) {
+        var completed = new ArrayList<Target>(targets.size());
+        for (var target : targets) {
+            var column = relation.column(target.attribute());
+            if (column.isGenerated()) {
+                continue;
+            }
+            if (target.expression() instanceof Expr.Default) {
+                var expression = of(analysis, relation, column);
+                completed.add(
+                        target.with(
+                                expression == null
+                                        ? new Expr.Const(column.type(), column.typmod(), null, 0)
+                                        : expression));
+            } else {
+                completed.add(target);
+            }
+        }
+        return completed;
+    }
+
+    /// 428C9 for a column that only computes its values.
+    static void checkUpdate(Relation.Column column) {
+        checkWritable(column, false, OverridingKind.NOT_SET);
+    }
+
+    private static @Nullable Target find(List<Target> targets, int attribute) {
+        for (var target : targets) {
+            if (target.attribute() == attribute) {
+                return target;
+            }
+        }
+        return null;
+    }
+
+    /// Whether a value may be given; with OVERRIDING USER VALUE it is left aside: then true.
+    private static boolean checkWritable(
+            Relation.Column column, boolean isInsert, OverridingKind override) {
+        boolean isUserValue = isInsert && override == OverridingKind.USER_VALUE;
+        if (column.identity() != IdentityKind.NONE && isUserValue) {
+            return true;
+        }
+        boolean isAlways =
+                column.identity() == IdentityKind.ALWAYS && override != OverridingKind.SYSTEM_VALUE;
+        if (!isAlways && !column.isGenerated()) {
+            return false;
+        }
+        var error =
+                new SqlException(
+                                SqlState.GENERATED_ALWAYS,
+                                isInsert
+                                        ? "cannot insert a non-DEFAULT value into column \""
+                                                + column.name()
+                                                + "\""
+                                        : "column \""
+                                                + column.name()
+                                                + "\" can only be updated to DEFAULT")
+                        .withDetail(
+                                "Column \""
+                                        + column.name()
+                                        + (column.isGenerated()
+                                                ? "\" is a generated column."
+                                                : "\" is an identity column defined as GENERATED"
+                                                        + " ALWAYS."));
+        throw isInsert && !column.isGenerated()
+                ? error.withHint("Use OVERRIDING SYSTEM VALUE to override.")
+                : error;
+    }
+
+    private static RangeEntry.@Nullable Values values(QueryScope scope, Expr expression) {
+        return expression instanceof Expr.Var variable
+                        && variable.levelsUp() == 0
+                        && scope.entry(variable.entry()) instanceof RangeEntry.Values values
+                ? values
+                : null;
+    }
+
+    private static boolean isAllDefault(QueryScope scope, Expr expression) {
+        var values = values(scope, expression);
+        if (values == null) {
+            return false;
+        }
+        int place = ((Expr.Var) expression).attribute() - 1;
+        return values.rows().stream().allMatch(row -> row.get(place) instanceof Expr.Default);
+    }
+
+    /// Replaces DEFAULT in the rows of VALUES: by NULL if nobody looks at that column.
+    private static void fillValues(
+            QueryScope scope,
+            TargetTables.Written table,
+            Relation.Column column,
+            Expr expression,
+            boolean isUnused) {
+        var values = values(scope, expression);
+        if (values == null) {
+            return;
+        }
+        int place = ((Expr.Var) expression).attribute() - 1;
+        Expr filled = null;
+        for (var row : values.rows()) {
+            if (row.get(place) instanceof Expr.Default) {
+                if (filled == null && !isUnused) {
+                    filled = of(scope.analysis, table, column);
+                }
+                row.set(
+                        place,
+                        filled == null
+                                ? new Expr.Const(column.type(), column.typmod(), null, 0)
+                                : filled);
+            }
+        }
+    }
+
+    /// A view's own default for the column, else the table's.
+    private static @Nullable Expr of(
+            AnalysisState analysis, TargetTables.Written table, Relation.Column column) {
+        var view = table.view();
+        if (view != null) {
+            for (int i = 0; i < view.columns().size(); i++) {
+                var text = view.relation().columns().get(i).defaultText();
+                if (text != null
+                        && view.columns().get(i) instanceof Expr.Var stored
+                        && stored.attribute() == column.number()) {
+                    return StoredExpressionAnalyzer.expression(
+                            analysis,
+                            null,
+                            text,
+                            ExpressionKind.DEFAULT,
+                            column.type(),
+                            column.typmod());
+                }
+            }
+        }
+        return of(analysis, table.relation(), column);
+    }
+
+    /// The column's default, or that of its domain; null if there is none.
+    static @Nullable Expr of(AnalysisState analysis, Relation relation, Relation.Column column) {
+        if (column.identity() != IdentityKind.NONE) {
+            return new Expr.NextValue(sequence(analysis, relation, column), column.type());
+        }
+        var text = column.isGenerated() ? null : column.defaultText();
+        if (text == null) {
+            var domain = analysis.catalog.userType(column.type());
+            text = domain == null ? null : domain.defaultText();
+        }
+        if (text == null) {
+            return null;
+        }
+        return StoredExpressionAnalyzer.expression(
+                analysis, null, text, ExpressionKind.DEFAULT, column.type(), column.typmod());
+    }
+
+    private static int sequence(AnalysisState analysis, Relation relation, Relation.Column column) {
+        for (var other : analysis.catalog.relations()) {
+            var sequence = other.sequence();
+            if (sequence != null
+                    && sequence.isIdentity()
+                    && sequence.ownerTable() == relation.oid()
+                    && sequence.ownerColumn() == column.number()) {
+                return other.oid();
+            }
+        }
+        throw new SqlException(
+                SqlState.UNDEFINED_OBJECT,
+                "no owned sequence found for column \"" + column.name() + "\"");
+    }
+}

@@ -1,0 +1,203 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Oids;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Looks up columns and tables by the names that FROM gives them, from the innermost query
+/// outwards.
+final class ColumnLookup {
+
+    private static final Map<String, NamespaceItem.Column> SYSTEM_COLUMNS =
+            Map.of(
+                    "ctid", system(-1, Oids.TID),
+                    "xmin", system(-2, Oids.XID),
+                    "cmin", system(-3, Oids.CID),
+                    "xmax", system(-4, Oids.XID),
+                    "cmax", system(-5, Oids.CID),
+                    "tableoid", system(-6, Oids.OID));
+
+    /// An item, and how many queries outwards it stands.
+    record Found(NamespaceItem item, int levelsUp) {}
+
+    private ColumnLookup() {}
+
+    private static NamespaceItem.Column system(int attribute, int type) {
+        return new NamespaceItem.Column(0, attribute, type, -1);
+    }
+
+    static boolean isSystemColumn(String name) {
+        return SYSTEM_COLUMNS.containsKey(name);
+    }
+
+    /// The column of this name, or null. With `isLocal` only of this query.
+    static Expr.@Nullable Var column(QueryScope scope, String name, boolean isLocal, int location) {
+        int levelsUp = 0;
+        for (QueryScope at = scope; at != null; at = at.parent) {
+            Expr.Var found = null;
+            for (var item : at.namespace) {
+                if (!item.areColumnsVisible() || (item.isLateralOnly() && !at.isLateral)) {
+                    continue;
+                }
+                var column = columnOf(scope, item, levelsUp, name, location);
+                if (column != null) {
+                    if (found != null) {
+                        throw ambiguousColumn(name, location);
+                    }
+                    checkLateral(item, location);
+                    found = column;
+                }
+            }
+            if (found != null || isLocal) {
+                return found;
+            }
+            levelsUp++;
+        }
+        return null;
+    }
+
+    /// The item's column of this name, or null.
+    static Expr.@Nullable Var columnOf(
+            QueryScope scope, NamespaceItem item, int levelsUp, String name, int location) {
+        var names = item.names();
+        int found = -1;
+        for (int i = 0; i < names.size(); i++) {
+            if (names.get(i).equals(name)) {
+                if (found >= 0) {
+                    throw ambiguousColumn(name, location);
+                }
+                found = i;
+            }
+        }
+        if (found >= 0) {
+            return variable(item.columns().get(found), levelsUp, location);
+        }
+        var system = SYSTEM_COLUMNS.get(name);
+        if (system == null || !(item.range() instanceof RangeEntry.Table)) {
+            return null;
+        }
+        checkSystemColumn(scope, name, location);
+        return new Expr.Var(
+                item.entry(), system.attribute(), system.type(), -1, levelsUp, location);
+    }
+
+    static Expr.Var variable(NamespaceItem.Column column, int levelsUp, int location) {
+        return new Expr.Var(
+                column.entry(),
+                column.attribute(),
+                column.type(),
+                column.typmod(),
+                levelsUp,
+                location);
+    }
+
+    private static void checkSystemColumn(QueryScope scope, String name, int location) {
+        if (scope.kind == ExpressionKind.CHECK && !name.equals("tableoid")) {
+            throw new SqlException(
+                            SqlState.INVALID_COLUMN_REFERENCE,
+                            "system column \""
+                                    + name
+                                    + "\" reference in check constraint is invalid")
+                    .at(location);
+        }
+        if (scope.kind == ExpressionKind.GENERATED && !name.equals("tableoid")) {
+            throw new SqlException(
+                            SqlState.INVALID_COLUMN_REFERENCE,
+                            "cannot use system column \""
+                                    + name
+                                    + "\" in column generation expression")
+                    .at(location);
+        }
+    }
+
+    private static SqlException ambiguousColumn(String name, int location) {
+        return new SqlException(
+                        SqlState.AMBIGUOUS_COLUMN, "column reference \"" + name + "\" is ambiguous")
+                .at(location);
+    }
+
+    /// The item that `alias` or `schema.table` stands for, or null.
+    static @Nullable Found table(
+            QueryScope scope, @Nullable String schema, String name, int location) {
+        int relation = 0;
+        if (schema != null) {
+            var catalog = scope.analysis.catalog;
+            var namespace = catalog.namespace(schema);
+            var known = namespace == null ? null : catalog.relation(namespace.oid(), name);
+            if (known == null) {
+                return null;
+            }
+            relation = known.oid();
+        }
+        int levelsUp = 0;
+        for (QueryScope at = scope; at != null; at = at.parent) {
+            var found = tableIn(at, relation, name, location);
+            if (found != null) {
+                return new Found(found, levelsUp);
+            }
+            levelsUp++;
+        }
+        return null;
+    }
+
+    private static @Nullable NamespaceItem tableIn(
+            QueryScope scope, int relation, String name, int location) {
+        NamespaceItem found = null;
+        for (var item : scope.namespace) {
+            boolean fits = relation == 0 ? item.alias().equals(name) : item.relation() == relation;
+            if (!fits || !item.isTableVisible() || (item.isLateralOnly() && !scope.isLateral)) {
+                continue;
+            }
+            if (found != null) {
+                throw new SqlException(
+                                SqlState.AMBIGUOUS_ALIAS,
+                                "table reference \"" + name + "\" is ambiguous")
+                        .at(location);
+            }
+            checkLateral(item, location);
+            found = item;
+        }
+        return found;
+    }
+
+    private static void checkLateral(NamespaceItem item, int location) {
+        if (item.isLateralOnly() && !item.isLateralAllowed()) {
+            throw new SqlException(
+                            SqlState.INVALID_COLUMN_REFERENCE,
+                            "invalid reference to FROM-clause entry for table \""
+                                    + item.alias()
+                                    + "\"")
+                    .withDetail(
+                            "The combining JOIN type must be INNER or LEFT for a LATERAL"
+                                    + " reference.")
+                    .at(location);
+        }
+    }
+
+    /// 42712 if a new item's name is taken.
+    static void checkNew(List<NamespaceItem> present, List<NamespaceItem> added) {
+        for (var item : added) {
+            if (!item.isTableVisible()) {
+                continue;
+            }
+            for (var other : present) {
+                if (other.isTableVisible() && other.alias().equals(item.alias())) {
+                    // The same name of two tables in two schemas can be told apart.
+                    if (item.relation() != 0
+                            && other.relation() != 0
+                            && item.relation() != other.relation()) {
+                        continue;
+                    }
+                    throw new SqlException(
+                            SqlState.DUPLICATE_ALIAS,
+                            "table name \"" + item.alias() + "\" specified more than once");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.ast.Expression.FuncCall;
+import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.ast.TableRef.Alias;
+import dev.mainstay.sql.ast.TableRef.JoinExpr;
+import dev.mainstay.sql.ast.TableRef.RangeFunction;
+import dev.mainstay.sql.ast.TableRef.RangeSubselect;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.ast.TableRef.RowsFromItem;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.query.Query.FromItem;
+import java.util.ArrayList;
+import java.util.List;
+
+/// FROM: its items become entries of the range table, and what they are called becomes visible.
+final class FromAnalyzer {
+
+    /// One item of FROM.
+    ///
+    /// @param top the item itself, for the columns of a join around it
+    /// @param namespace all names that it adds
+    record Item(FromItem from, NamespaceItem top, List<NamespaceItem> namespace) {
+
+        static Item of(NamespaceItem item) {
+            return new Item(new FromItem.Entry(item.entry()), item, List.of(item));
+        }
+    }
+
+    private FromAnalyzer() {}
+
+    static void analyze(QueryScope scope, List<TableRef> items) {
+        for (var written : items) {
+            var item = item(scope, written);
+            ColumnLookup.checkNew(scope.namespace, item.namespace());
+            // Until the clause ends, only LATERAL items may look at those before them.
+            for (var added : item.namespace()) {
+                scope.namespace.add(added.lateral(true, true));
+            }
+            scope.query.from.add(item.from());
+        }
+        scope.namespace.replaceAll(item -> item.lateral(false, true));
+    }
+
+    static Item item(QueryScope scope, TableRef written) {
+        return switch (written) {
+            case RangeVar table -> table(scope, table);
+            case RangeSubselect subselect -> subselect(scope, subselect);
+            case RangeFunction function -> Item.of(FromFunctionAnalyzer.analyze(scope, function));
+            case JoinExpr join -> JoinAnalyzer.analyze(scope, join);
+            case TableRef.RangeTableFunc _ -> throw SqlException.unsupported("XMLTABLE");
+            case TableRef.RangeTableSample _ -> throw SqlException.unsupported("TABLESAMPLE");
+        };
+    }
+
+    private static Item table(QueryScope scope, RangeVar name) {
+        if (name.schemaname() == null) {
+            var reference = CteAnalyzer.reference(scope, name);
+            if (reference != null) {
+                return Item.of(reference);
+            }
+            var variables = scope.analysis.context.variables();
+            var rows = List.of(VariableResolver.TABLE + name.relname());
+            if (variables != null && variables.find(rows) != null) {
+                return Item.of(FromFunctionAnalyzer.analyze(scope, variable(name, rows)));
+            }
+        }
+        return Item.of(RangeTable.table(scope, name));
+    }
+
+    private static RangeFunction variable(RangeVar name, List<String> rows) {
+        var alias = name.alias();
+        var call =
+                new FuncCall(
+                        List.of("pg_catalog", "unnest"),
+                        List.of(new ColumnRef(rows, false, name.location())),
+                        name.location());
+        return new RangeFunction(
+                false,
+                false,
+                false,
+                List.of(new RowsFromItem(call, List.of())),
+                alias == null ? new Alias(name.relname(), List.of()) : alias,
+                List.of());
+    }
+
+    private static Item subselect(QueryScope scope, RangeSubselect subselect) {
+        var outerKind = scope.kind;
+        boolean wasLateral = scope.isLateral;
+        scope.kind = ExpressionKind.FROM_SUBSELECT;
+        scope.isLateral = subselect.lateral();
+        var query = SelectAnalyzer.analyze(scope.child(), subselect.subquery());
+        scope.isLateral = wasLateral;
+        scope.kind = outerKind;
+        return Item.of(RangeTable.subquery(scope, query, subselect.lateral(), subselect.alias()));
+    }
+
+    /// Names that stay for qualified use only, under a join that shows all columns.
+    static List<NamespaceItem> withoutColumns(List<NamespaceItem> namespace) {
+        var hidden = new ArrayList<NamespaceItem>(namespace.size() + 1);
+        for (var item : namespace) {
+            hidden.add(item.visible(item.isTableVisible(), false));
+        }
+        return hidden;
+    }
+}

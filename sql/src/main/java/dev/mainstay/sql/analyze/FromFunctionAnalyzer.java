@@ -1,0 +1,246 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.Expression.FuncCall;
+import dev.mainstay.sql.ast.TableElement.ColumnDef;
+import dev.mainstay.sql.ast.TableRef.Alias;
+import dev.mainstay.sql.ast.TableRef.RangeFunction;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Functions in FROM: which columns they give.
+final class FromFunctionAnalyzer {
+
+    private final QueryScope scope;
+    private final @Nullable Alias alias;
+    private final int count;
+
+    private final List<Expr> calls = new ArrayList<>();
+    private final List<Integer> widths = new ArrayList<>();
+    private final List<String> names = new ArrayList<>();
+    private final List<Integer> types = new ArrayList<>();
+    private final List<Integer> typmods = new ArrayList<>();
+
+    private FromFunctionAnalyzer(QueryScope scope, @Nullable Alias alias, int count) {
+        this.scope = scope;
+        this.alias = alias;
+        this.count = count;
+    }
+
+    /// A function as written, with its own list of columns.
+    private record Item(Expression call, List<ColumnDef> columns) {}
+
+    static NamespaceItem analyze(QueryScope scope, RangeFunction function) {
+        var items = items(function);
+        checkColumnList(function, items.size());
+        var table = new FromFunctionAnalyzer(scope, function.alias(), items.size());
+        boolean wasLateral = scope.isLateral;
+        scope.isLateral = true;
+        for (var item : items) {
+            var columns = function.coldeflist().isEmpty() ? item.columns() : function.coldeflist();
+            table.add(item.call(), columns);
+        }
+        scope.isLateral = wasLateral;
+        return table.entry(function, ResultColumnNames.of(items.getFirst().call(), null));
+    }
+
+    /// `unnest` of several arrays is several functions side by side.
+    private static List<Item> items(RangeFunction function) {
+        var items = new ArrayList<Item>();
+        for (var item : function.functions()) {
+            if (item.function() instanceof FuncCall call
+                    && call.funcname().equals(List.of("unnest"))
+                    && call.args().size() > 1
+                    && item.coldeflist().isEmpty()
+                    && call.aggOrder().isEmpty()
+                    && call.over() == null
+                    && !call.funcVariadic()) {
+                for (var array : call.args()) {
+                    items.add(
+                            new Item(
+                                    new FuncCall(
+                                            List.of("pg_catalog", "unnest"),
+                                            List.of(array),
+                                            call.location()),
+                                    List.of()));
+                }
+            } else {
+                items.add(new Item(item.function(), item.coldeflist()));
+            }
+        }
+        return items;
+    }
+
+    private static void checkColumnList(RangeFunction function, int count) {
+        if (function.coldeflist().isEmpty()) {
+            return;
+        }
+        int location = function.coldeflist().getFirst().location() + 1;
+        if (count != 1) {
+            throw (function.isRowsfrom()
+                            ? syntaxError(
+                                            "ROWS FROM() with multiple functions cannot have a"
+                                                    + " column definition list")
+                                    .withHint(
+                                            "Put a separate column definition list for each"
+                                                    + " function inside ROWS FROM().")
+                            : syntaxError(
+                                            "UNNEST() with multiple arguments cannot have a column"
+                                                    + " definition list")
+                                    .withHint(
+                                            "Use separate UNNEST() calls inside ROWS FROM(), and"
+                                                    + " attach a column definition list to each"
+                                                    + " one."))
+                    .at(location);
+        }
+        if (function.ordinality()) {
+            throw syntaxError("WITH ORDINALITY cannot be used with a column definition list")
+                    .withHint("Put the column definition list inside ROWS FROM().")
+                    .at(location);
+        }
+    }
+
+    private static SqlException syntaxError(String message) {
+        return new SqlException(SqlState.SYNTAX_ERROR, message);
+    }
+
+    private void add(Expression written, List<ColumnDef> columns) {
+        var call = ExpressionAnalyzer.analyze(scope, written, ExpressionKind.FROM_FUNCTION);
+        ExprTree.each(
+                call,
+                argument -> {
+                    int location = SetReturningCalls.place(argument);
+                    if (location >= 0) {
+                        throw new SqlException(
+                                        SqlState.FEATURE_NOT_SUPPORTED,
+                                        "set-returning functions must appear at top level of FROM")
+                                .at(location);
+                    }
+                });
+        if (call.type() == Oids.UNKNOWN) {
+            call = TargetListAnalyzer.asText(scope, call);
+        }
+        calls.add(call);
+        int before = names.size();
+        var fields =
+                call.type() == Oids.RECORD || scope.analysis.types.isComposite(call.type())
+                        ? RowFieldLookup.of(scope, call)
+                        : null;
+        if (!columns.isEmpty()) {
+            checkMayHaveColumns(call, fields);
+            columns.forEach(this::add);
+        } else if (fields != null) {
+            for (var field : fields) {
+                add(field.name(), field.type(), field.typmod());
+            }
+        } else if (call.type() == Oids.RECORD) {
+            throw syntaxError(
+                            "a column definition list is required for functions returning"
+                                    + " \"record\"")
+                    .at(ExprLocations.of(call));
+        } else {
+            checkType(call, written);
+            add(scalarName(written, call), call.type(), call.typmod());
+        }
+        widths.add(names.size() - before);
+    }
+
+    private void checkType(Expr call, Expression written) {
+        var type = scope.analysis.types.type(call.type());
+        if (type.kind() == TypeKind.PSEUDO
+                && type.oid() != Oids.VOID
+                && type.oid() != Oids.CSTRING) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "function \"%s\" in FROM has unsupported return type %s"
+                                    .formatted(
+                                            ResultColumnNames.of(written, call),
+                                            scope.analysis.types.name(type.oid())))
+                    .at(ExprLocations.of(call));
+        }
+    }
+
+    private void checkMayHaveColumns(Expr call, @Nullable List<RowFieldLookup.Field> fields) {
+        if (call.type() == Oids.RECORD && fields == null) {
+            return;
+        }
+        var message =
+                call.type() == Oids.RECORD
+                        ? "a column definition list is redundant for a function with OUT parameters"
+                        : fields != null
+                                ? "a column definition list is redundant for a function returning a"
+                                        + " named composite type"
+                                : "a column definition list is only allowed for functions returning"
+                                        + " \"record\"";
+        throw syntaxError(message).at(ExprLocations.of(call));
+    }
+
+    private void add(ColumnDef column) {
+        var written = column.typeName();
+        if (written == null) {
+            throw new AssertionError(column);
+        }
+        if (written.setof()) {
+            throw new SqlException(
+                            SqlState.INVALID_TABLE_DEFINITION,
+                            "column \"%s\" cannot be declared SETOF".formatted(column.colname()))
+                    .at(column.location() + 1);
+        }
+        var type = TypeResolver.resolve(written, scope.analysis.catalog, scope.analysis.searchPath);
+        add(column.colname(), type.type(), type.typmod());
+    }
+
+    private void add(String name, int type, int typmod) {
+        names.add(name);
+        types.add(type);
+        typmods.add(typmod);
+    }
+
+    private String scalarName(Expression written, Expr call) {
+        if (call instanceof Expr.FunctionCall function) {
+            var outputs = RowFieldLookup.outputs(scope.analysis, function);
+            if (outputs != null
+                    && outputs.size() == 1
+                    && !outputs.getFirst().name().equals("column1")) {
+                return outputs.getFirst().name();
+            }
+        }
+        return count == 1 && alias != null
+                ? alias.aliasname()
+                : ResultColumnNames.of(written, call);
+    }
+
+    private NamespaceItem entry(RangeFunction function, String name) {
+        if (function.ordinality()) {
+            add("ordinality", Oids.INT8, -1);
+        }
+        var shown = alias == null ? name : alias.aliasname();
+        RangeTable.rename("table", shown, names, alias);
+        boolean isLateral =
+                function.lateral()
+                        || calls.stream()
+                                .anyMatch(call ->
+                                        ExprTree.contains(
+                                                call,
+                                                e -> e instanceof Expr.Var v && v.levelsUp() == 0));
+        return scope.add(
+                new RangeEntry.Function(
+                        calls,
+                        widths,
+                        function.ordinality(),
+                        isLateral,
+                        shown,
+                        names,
+                        types,
+                        typmods),
+                0);
+    }
+}

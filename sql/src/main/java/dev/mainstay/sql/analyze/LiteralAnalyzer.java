@@ -1,0 +1,64 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Constant;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Types;
+
+/// Literals as values.
+final class LiteralAnalyzer {
+
+    private final AnalysisState analysis;
+    private final Formats formats;
+
+    LiteralAnalyzer(AnalysisState analysis) {
+        this.analysis = analysis;
+        var session = analysis.context.formats();
+        this.formats =
+                session.withNames(
+                        new RegTypeNames(analysis.catalog, analysis.searchPath, session.names()));
+    }
+
+    /// A literal as the lexer typed it; a string's type is still unknown.
+    Expr of(Constant constant, int location) {
+        return switch (constant) {
+            case Constant.IntegerValue(int value) -> new Expr.Const(Oids.INT4, -1, value, location);
+            case Constant.FloatValue(var text) -> number(text, location);
+            case Constant.StringValue(var text) -> new Expr.Const(Oids.UNKNOWN, -1, text, location);
+            case Constant.BitStringValue(var text) ->
+                    new Expr.Const(Oids.BIT, -1, read(Oids.BIT, text, -1, location), location);
+            case Constant.BooleanValue(boolean value) ->
+                    new Expr.Const(Oids.BOOL, -1, value, location);
+            case Constant.NullValue() -> new Expr.Const(Oids.UNKNOWN, -1, null, location);
+        };
+    }
+
+    private Expr number(String text, int location) {
+        var digits = text.startsWith("-") ? text.substring(1) : text;
+        if (digits.length() < 20 && digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
+            try {
+                long value = Long.parseLong(text);
+                // Only the sign made it small enough: the smallest integer.
+                return value == (int) value
+                        ? new Expr.Const(Oids.INT4, -1, (int) value, location)
+                        : new Expr.Const(Oids.INT8, -1, value, location);
+            } catch (NumberFormatException _) {
+                // Too long for eight bytes: numeric.
+            }
+        }
+        return new Expr.Const(Oids.NUMERIC, -1, read(Oids.NUMERIC, text, -1, location), location);
+    }
+
+    /// The value that a literal's text means for a type that is no domain.
+    Object read(int type, String text, int typmod, int location) {
+        try {
+            var builtIn = Types.of(type);
+            var codec = (builtIn == null ? analysis.types.type(type) : builtIn).codec();
+            return codec.parse(text, typmod, formats);
+        } catch (SqlException e) {
+            throw e.at(location);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.ast.Expression.SubLinkType;
+import dev.mainstay.sql.ast.ExpressionLocations;
+import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.ast.ResTarget;
+import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Expr;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What stands behind `SET (a, b) =`: a row, or a subquery that gives one.
+final class MultiAssignmentSources {
+
+    private MultiAssignmentSources() {}
+
+    static List<Expr> analyze(QueryScope scope, Expression source, int count) {
+        int location = source.location() + 1;
+        List<Expr> values;
+        if (source instanceof Expression.RowExpr row) {
+            values = ValuesRowAnalyzer.row(scope, row.args());
+        } else if (source instanceof Expression.SubLink link
+                && link.subLinkType() == SubLinkType.EXPR) {
+            values = columns(scope, link);
+        } else {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "source for a multiple-column UPDATE item must be a sub-SELECT or ROW()"
+                                    + " expression")
+                    .at(ExpressionLocations.start(source) + 1);
+        }
+        if (values.size() != count) {
+            throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "number of columns does not match number of values")
+                    .at(location);
+        }
+        return values;
+    }
+
+    /// `(SELECT ROW(s.*) FROM (subquery) s)`, and of that one field a column: the subquery itself
+    /// is the same object in all of them, so that it need run only once.
+    private static List<Expr> columns(QueryScope scope, Expression.SubLink link) {
+        var alias = new TableRef.Alias("*SELECT*", List.of());
+        var star = new ColumnRef(List.of(alias.aliasname()), true, link.location());
+        var row = new Expression.RowExpr(List.of(star), false, link.location());
+        var wrapped =
+                new SelectStmt(
+                        null,
+                        null,
+                        List.of(new ResTarget(null, List.of(), row, link.location())),
+                        List.of(new TableRef.RangeSubselect(false, link.subselect(), alias)),
+                        null,
+                        List.of(),
+                        false,
+                        null,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        null,
+                        null,
+                        LimitOption.DEFAULT,
+                        List.of(),
+                        null,
+                        PreparableStmt.SetOperation.NONE,
+                        false,
+                        null,
+                        null);
+        var subquery =
+                (Expr.SubLink)
+                        ExpressionAnalyzer.analyze(
+                                scope,
+                                new Expression.SubLink(
+                                        SubLinkType.EXPR,
+                                        null,
+                                        List.of(),
+                                        wrapped,
+                                        link.location()));
+        var fields = ((Expr.Row) subquery.query().targets.getFirst().expression()).fields();
+        var values = new ArrayList<Expr>(fields.size());
+        for (int i = 0; i < fields.size(); i++) {
+            var field = fields.get(i);
+            values.add(
+                    new Expr.Field(
+                            subquery,
+                            i + 1,
+                            field.type(),
+                            field.typmod(),
+                            ExprLocations.of(field)));
+        }
+        return values;
+    }
+}

@@ -1,0 +1,290 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// Reads texts that name an object, as `'users'::regclass` does.
+final class ObjectNameReader {
+
+    private static final int PG_CATALOG = 11;
+
+    private final CatalogView catalog;
+    private final List<Integer> searchPath;
+
+    ObjectNameReader(CatalogView catalog, List<Integer> searchPath) {
+        this.catalog = catalog;
+        this.searchPath = searchPath;
+    }
+
+    int read(int type, String text) {
+        return switch (type) {
+            case Oids.REGCLASS -> relation(parts(text));
+            case Oids.REGTYPE -> type(text);
+            case Oids.REGNAMESPACE -> QualifiedName.namespace(only(text), catalog, 0);
+            case Oids.REGROLE -> role(only(text));
+            case Oids.REGCOLLATION -> Collations.find(schemaChecked(parts(text)), 0);
+            case Oids.REGPROC -> function(parts(text));
+            case Oids.REGPROCEDURE -> procedure(text);
+            case Oids.REGOPER -> operator(text);
+            case Oids.REGOPERATOR -> operatorWithTypes(text);
+            default -> throw SqlException.unsupported("text search with " + text);
+        };
+    }
+
+    private int relation(List<String> names) {
+        var qualified = QualifiedName.of(names);
+        var schema = qualified.schema();
+        var path =
+                schema == null ? searchPath : List.of(QualifiedName.namespace(schema, catalog, 0));
+        for (int namespace : path) {
+            var relation = catalog.relation(namespace, qualified.name());
+            if (relation != null) {
+                return relation.oid();
+            }
+            var table = catalog.tableOfIndex(namespace, qualified.name());
+            if (table != null) {
+                for (var index : table.indexes()) {
+                    if (index.name().equals(qualified.name())) {
+                        return index.oid();
+                    }
+                }
+            }
+        }
+        throw new SqlException(
+                SqlState.UNDEFINED_TABLE,
+                "relation \"" + String.join(".", names) + "\" does not exist");
+    }
+
+    /// Errors inside of the text have no place in the statement.
+    private int type(String text) {
+        TypeName written;
+        try {
+            written = Parser.parseTypeName(text);
+        } catch (SqlException e) {
+            throw new SqlException(e.state(), String.valueOf(e.getMessage()))
+                    .withWhere("invalid type name \"" + text + "\"");
+        }
+        var unplaced =
+                new TypeName(
+                        written.names(),
+                        written.setof(),
+                        written.pctType(),
+                        written.typmods(),
+                        written.arrayBounds(),
+                        -1);
+        return TypeResolver.resolve(unplaced, catalog, searchPath).type();
+    }
+
+    private int role(String name) {
+        var role = catalog.role(name);
+        if (role == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
+        }
+        return role.oid();
+    }
+
+    private List<String> schemaChecked(List<String> names) {
+        var schema = QualifiedName.of(names).schema();
+        if (schema != null) {
+            QualifiedName.namespace(schema, catalog, 0);
+        }
+        return names;
+    }
+
+    private boolean isVisible(List<String> names, int namespace) {
+        var schema = QualifiedName.of(names).schema();
+        return schema == null
+                ? searchPath.contains(namespace)
+                : QualifiedName.namespace(schema, catalog, 0) == namespace;
+    }
+
+    private int function(List<String> names) {
+        schemaChecked(names);
+        var found =
+                ProcedureCatalog.named(catalog, names.getLast()).stream()
+                        .filter(procedure -> isVisible(names, procedure.namespace()))
+                        .toList();
+        var full = "\"" + String.join(".", names) + "\"";
+        if (found.isEmpty()) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_FUNCTION, "function " + full + " does not exist");
+        }
+        if (found.size() > 1) {
+            throw new SqlException(
+                    SqlState.AMBIGUOUS_FUNCTION, "more than one function named " + full);
+        }
+        return found.getFirst().oid();
+    }
+
+    private int procedure(String text) {
+        var signature = Signature.split(text);
+        var names = schemaChecked(parts(signature.name()));
+        var types = signature.types().stream().map(this::type).toList();
+        for (var procedure : ProcedureCatalog.named(catalog, names.getLast())) {
+            if (procedure.argumentTypes().equals(types)
+                    && isVisible(names, procedure.namespace())) {
+                return procedure.oid();
+            }
+        }
+        throw new SqlException(
+                SqlState.UNDEFINED_FUNCTION, "function \"" + text + "\" does not exist");
+    }
+
+    /// An operator's name without its schema, which must be `pg_catalog`.
+    private String operatorName(String text) {
+        int dot = text.lastIndexOf('.');
+        if (dot < 0) {
+            return text.strip();
+        }
+        int namespace = QualifiedName.namespace(only(text.substring(0, dot)), catalog, 0);
+        return namespace == PG_CATALOG ? text.substring(dot + 1).strip() : "";
+    }
+
+    private int operator(String text) {
+        var found = BuiltInOperators.named(operatorName(text));
+        if (found.isEmpty()) {
+            throw missingOperator(text);
+        }
+        if (found.size() > 1) {
+            throw new SqlException(
+                    SqlState.AMBIGUOUS_FUNCTION, "more than one operator named " + text);
+        }
+        return found.getFirst().oid();
+    }
+
+    private static SqlException missingOperator(String text) {
+        return new SqlException(SqlState.UNDEFINED_FUNCTION, "operator does not exist: " + text);
+    }
+
+    private int operatorWithTypes(String text) {
+        var signature = Signature.split(text);
+        var name = operatorName(signature.name());
+        var types = signature.types();
+        if (types.size() == 1) {
+            throw new SqlException(SqlState.UNDEFINED_PARAMETER, "missing argument")
+                    .withHint("Use NONE to denote the missing argument of a unary operator.");
+        }
+        if (types.size() != 2) {
+            throw new SqlException(SqlState.TOO_MANY_ARGUMENTS, "too many arguments")
+                    .withHint("Provide two argument types for operator.");
+        }
+        int left = types.getFirst().equalsIgnoreCase("none") ? 0 : type(types.getFirst());
+        var operator = BuiltInOperators.exact(name, left, type(types.get(1)));
+        if (operator == null) {
+            throw missingOperator(text);
+        }
+        return operator.oid();
+    }
+
+    /// `name(type, type)`, taken apart.
+    private record Signature(String name, List<String> types) {
+
+        static Signature split(String text) {
+            int open = text.indexOf('(');
+            if (open < 0) {
+                throw new SqlException(
+                        SqlState.INVALID_TEXT_REPRESENTATION, "expected a left parenthesis");
+            }
+            var whole = text.stripTrailing();
+            if (!whole.endsWith(")")) {
+                throw new SqlException(
+                        SqlState.INVALID_TEXT_REPRESENTATION, "expected a right parenthesis");
+            }
+            var types = new ArrayList<String>();
+            int depth = 0;
+            int start = open + 1;
+            for (int i = start; i < whole.length(); i++) {
+                char c = whole.charAt(i);
+                boolean isEnd = i == whole.length() - 1;
+                if ((c == ',' && depth == 0) || isEnd) {
+                    var type = whole.substring(start, i).strip();
+                    if (!isEnd || !type.isEmpty() || !types.isEmpty()) {
+                        types.add(type);
+                    }
+                    start = i + 1;
+                }
+                depth += c == '(' ? 1 : c == ')' ? -1 : 0;
+            }
+            return new Signature(text.substring(0, open), types);
+        }
+    }
+
+    private static String only(String text) {
+        var parts = parts(text);
+        if (parts.size() != 1) {
+            throw invalidName();
+        }
+        return parts.getFirst();
+    }
+
+    private static SqlException invalidName() {
+        return new SqlException(SqlState.INVALID_NAME, "invalid name syntax");
+    }
+
+    /// The parts of a dotted name; those not in quotes in lower case.
+    private static List<String> parts(String text) {
+        var parts = new ArrayList<String>();
+        int at = 0;
+        while (true) {
+            at = skipBlanks(text, at);
+            var part = new StringBuilder();
+            if (at < text.length() && text.charAt(at) == '"') {
+                at = quoted(text, at + 1, part);
+            } else {
+                int start = at;
+                while (at < text.length() && !isEnd(text.charAt(at))) {
+                    at++;
+                }
+                part.append(text.substring(start, at).toLowerCase(Locale.ROOT));
+            }
+            if (part.isEmpty()) {
+                throw invalidName();
+            }
+            parts.add(part.toString());
+            at = skipBlanks(text, at);
+            if (at == text.length()) {
+                return parts;
+            }
+            if (text.charAt(at++) != '.') {
+                throw invalidName();
+            }
+        }
+    }
+
+    private static boolean isEnd(char c) {
+        return c == '.' || Character.isWhitespace(c);
+    }
+
+    private static int skipBlanks(String text, int from) {
+        int at = from;
+        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
+            at++;
+        }
+        return at;
+    }
+
+    private static int quoted(String text, int from, StringBuilder part) {
+        int at = from;
+        while (at < text.length()) {
+            char c = text.charAt(at++);
+            if (c == '"') {
+                if (at == text.length() || text.charAt(at) != '"') {
+                    return at;
+                }
+                at++;
+            }
+            part.append(c);
+        }
+        throw invalidName();
+    }
+}

@@ -1,0 +1,195 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.PreparableStmt.InferClause;
+import dev.mainstay.sql.ast.PreparableStmt.OnConflictClause;
+import dev.mainstay.sql.ast.SortBy;
+import dev.mainstay.sql.ast.TableElement.IndexElem;
+import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.Query.OnConflict;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// ON CONFLICT: which unique indexes are meant, and what to do with the row that is there.
+final class OnConflictAnalyzer {
+
+    private record Candidates(List<Integer> indexes, Query.@Nullable Inference inference) {}
+
+    private OnConflictAnalyzer() {}
+
+    static OnConflict analyze(
+            QueryScope scope, TargetTables.Written table, OnConflictClause conflict) {
+        var infer = conflict.infer();
+        if (!conflict.isUpdate()) {
+            var arbiters = arbiters(scope, table, infer);
+            return new OnConflict(
+                    false, arbiters.indexes(), arbiters.inference(), List.of(), null, 0);
+        }
+        if (infer == null) {
+            throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "ON CONFLICT DO UPDATE requires inference specification or constraint"
+                                    + " name")
+                    .withHint("For example, ON CONFLICT (column_name).")
+                    .at(conflict.location() + 1);
+        }
+        var excluded =
+                RangeTable.table(
+                        scope,
+                        table.relation(),
+                        true,
+                        new TableRef.Alias("excluded", List.of()),
+                        false);
+        var arbiters = arbiters(scope, table, infer);
+        scope.namespace.add(shown(scope, table, excluded).visible(true, false));
+        var targets = UpdateAnalyzer.assignments(scope, table, conflict.targetList());
+        checkWritable(table.relation(), targets);
+        var where =
+                conflict.whereClause() == null
+                        ? null
+                        : ExpressionAnalyzer.condition(
+                                scope, conflict.whereClause(), ExpressionKind.WHERE, "WHERE");
+        scope.namespace.removeLast();
+        return new OnConflict(
+                true,
+                arbiters.indexes(),
+                arbiters.inference(),
+                ColumnDefaults.assignments(scope.analysis, table.relation(), targets),
+                where,
+                excluded.entry());
+    }
+
+    /// EXCLUDED has a view's columns if the row was proposed to one.
+    private static NamespaceItem shown(
+            QueryScope scope, TargetTables.Written table, NamespaceItem excluded) {
+        var view = table.view();
+        if (view == null) {
+            return excluded;
+        }
+        int entry = excluded.entry();
+        var opened =
+                UpdatableViews.open(scope.analysis, view.relation(), Query.Command.INSERT, entry);
+        return TargetTables.shown(scope, view.relation(), "excluded", entry, opened.columns());
+    }
+
+    private static void checkWritable(Relation relation, List<Query.Target> targets) {
+        for (var target : targets) {
+            if (!(target.expression() instanceof Expr.Default)) {
+                ColumnDefaults.checkUpdate(relation.column(target.attribute()));
+            }
+        }
+    }
+
+    private static Candidates arbiters(
+            QueryScope scope, TargetTables.Written table, @Nullable InferClause infer) {
+        if (infer == null) {
+            return new Candidates(List.of(), null);
+        }
+        var relation = table.relation();
+        var name = infer.conname();
+        if (name != null) {
+            for (var constraint : relation.constraints()) {
+                if (constraint.name().equals(name)
+                        && (constraint.kind() == ConstraintKind.PRIMARY_KEY
+                                || constraint.kind() == ConstraintKind.UNIQUE)) {
+                    scope.query.arbiterColumns.addAll(constraint.columns());
+                    return new Candidates(List.of(constraint.index()), null);
+                }
+            }
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT,
+                    "constraint \"%s\" for table \"%s\" does not exist"
+                            .formatted(name, relation.name()));
+        }
+        var columns = new ArrayList<Integer>();
+        var expressions = new ArrayList<Expr>();
+        for (var element : infer.indexElems()) {
+            element(scope, table, element, infer.location() + 1, columns, expressions);
+        }
+        scope.query.arbiterColumns.addAll(columns);
+        var where =
+                infer.whereClause() == null
+                        ? null
+                        : ExpressionAnalyzer.condition(
+                                scope,
+                                infer.whereClause(),
+                                ExpressionKind.INDEX_PREDICATE,
+                                "WHERE");
+        var found = new ArrayList<Integer>();
+        for (var index : relation.indexes()) {
+            if (index.isUnique()
+                    && index.isReady()
+                    && plainColumns(scope, relation, index).equals(Set.copyOf(columns))) {
+                found.add(index.oid());
+            }
+        }
+
+        return new Candidates(found, new Query.Inference(expressions, where));
+    }
+
+    private static void element(
+            QueryScope scope,
+            TargetTables.Written table,
+            IndexElem element,
+            int location,
+            List<Integer> columns,
+            List<Expr> expressions) {
+        if (element.ordering() != SortBy.Dir.DEFAULT) {
+            throw notAllowed("ASC/DESC", location);
+        }
+        if (element.nullsOrdering() != SortBy.Nulls.DEFAULT) {
+            throw notAllowed("NULLS FIRST/LAST", location);
+        }
+        var name = element.name();
+        var written = element.expr();
+        if (name != null) {
+            var column = ColumnLookup.column(scope, name, true, location);
+            if (column == null) {
+                throw UnknownNameErrors.column(scope, null, name, location);
+            }
+            columns.add(column.attribute());
+        } else if (written != null) {
+            var expression = ExpressionAnalyzer.analyze(scope, written, ExpressionKind.INDEX);
+            if (expression instanceof Expr.Var column
+                    && column.entry() == table.entry()
+                    && column.attribute() > 0) {
+                columns.add(column.attribute());
+            } else {
+                expressions.add(LocationStripper.of(expression));
+            }
+        }
+    }
+
+    private static SqlException notAllowed(String what, int location) {
+        return new SqlException(
+                        SqlState.INVALID_COLUMN_REFERENCE,
+                        what + " is not allowed in ON CONFLICT clause")
+                .at(location);
+    }
+
+    /// Returns the columns that are keys of the index, also those that were written in parentheses.
+    private static Set<Integer> plainColumns(
+            QueryScope scope, Relation relation, Relation.Index index) {
+        var columns = new HashSet<Integer>();
+        for (var part : index.parts()) {
+            var text = part.expression();
+            if (text == null) {
+                columns.add(part.column());
+            } else if (StoredExpressionAnalyzer.expression(
+                                    scope.analysis, relation, text, ExpressionKind.INDEX, 0, -1)
+                            instanceof Expr.Var column
+                    && column.attribute() > 0) {
+                columns.add(column.attribute());
+            }
+        }
+        return columns;
+    }
+}

@@ -1,0 +1,204 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.BuiltInOperators.Operator;
+import dev.mainstay.sql.kind.OperatorKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.OperatorForm;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the operator that is meant, and makes its call.
+final class OperatorLookup {
+
+    private static final int PG_CATALOG = 11;
+
+    private final AnalysisState analysis;
+    private final TypeCatalog types;
+
+    OperatorLookup(AnalysisState analysis) {
+        this.analysis = analysis;
+        this.types = analysis.types;
+    }
+
+    /// The call of an operator, a prefix one without `left`.
+    Expr call(List<String> name, @Nullable Expr left, Expr right, int location) {
+        return call(OperatorForm.PLAIN, name, left, right, location);
+    }
+
+    /// @param kind as in [Expr.OperatorCall]
+    Expr call(OperatorForm kind, List<String> name, @Nullable Expr left, Expr right, int location) {
+        int rightType = right.type();
+        var operator =
+                left == null
+                        ? prefix(name, rightType, location)
+                        : binary(name, left.type(), rightType, location);
+        int[] actual = left == null ? new int[] {rightType} : new int[] {left.type(), rightType};
+        int[] declared =
+                left == null
+                        ? new int[] {operator.right()}
+                        : new int[] {operator.left(), operator.right()};
+        int result =
+                Polymorphism.resolve(analysis, actual, declared, actual.length, operator.result());
+        var arguments =
+                left == null
+                        ? List.of(convert(right, declared[0]))
+                        : List.of(convert(left, declared[0]), convert(right, declared[1]));
+        return new Expr.OperatorCall(
+                kind, operator.oid(), operator.function(), result, arguments, location);
+    }
+
+    private Expr convert(Expr argument, int type) {
+        return analysis.coercions.toType(argument, type, -1, CoercionMode.IMPLICIT);
+    }
+
+    /// `left operator ANY (right)`, or ALL.
+    Expr callOnArray(List<String> name, boolean isAll, Expr left, Expr right, int location) {
+        int arrayType = right.type();
+        int element = arrayType == Oids.UNKNOWN ? Oids.UNKNOWN : types.baseElement(arrayType);
+        if (element == 0) {
+            throw wrongObject("op ANY/ALL (array) requires array on right side", location);
+        }
+        var operator = binary(name, left.type(), element, location);
+        int[] actual = {left.type(), element};
+        int[] declared = {operator.left(), operator.right()};
+        int result = Polymorphism.resolve(analysis, actual, declared, 2, operator.result());
+        if (result != Oids.BOOL) {
+            throw wrongObject("op ANY/ALL (array) requires operator to yield boolean", location);
+        }
+        int wanted = arrayType;
+        if (!TypeCatalog.isPolymorphic(declared[1])) {
+            wanted = types.arrayOf(declared[1]);
+            if (wanted == 0) {
+                throw new SqlException(
+                                SqlState.UNDEFINED_OBJECT,
+                                "could not find array type for data type "
+                                        + types.name(declared[1]))
+                        .at(location);
+            }
+        }
+        return new Expr.ScalarArrayCall(
+                operator.oid(),
+                operator.function(),
+                isAll,
+                convert(left, declared[0]),
+                convert(right, wanted),
+                location);
+    }
+
+    private static SqlException wrongObject(String message, int location) {
+        return new SqlException(SqlState.WRONG_OBJECT_TYPE, message).at(location);
+    }
+
+    Operator binary(List<String> name, int left, int right, int location) {
+        var candidates = named(name, location);
+        var text = String.join(".", name);
+        var found = exact(candidates, left, right);
+        if (found != null) {
+            return found;
+        }
+        var binary = new ArrayList<OverloadCandidate>();
+        for (var operator : candidates) {
+            if (operator.kind() == OperatorKind.INFIX) {
+                binary.add(
+                        new OverloadCandidate(
+                                operator.oid(), new int[] {operator.left(), operator.right()}));
+            }
+        }
+        return choose(
+                binary,
+                new int[] {left, right},
+                () -> types.name(left) + " " + text + " " + types.name(right),
+                location);
+    }
+
+    private @Nullable Operator exact(List<Operator> operators, int left, int right) {
+        boolean wasUnknown = left == Oids.UNKNOWN || right == Oids.UNKNOWN;
+        int first = left == Oids.UNKNOWN ? right : left;
+        int second = right == Oids.UNKNOWN ? left : right;
+        var found = of(operators, first, second);
+        if (found == null && wasUnknown && first != Oids.UNKNOWN) {
+            int base = types.base(first);
+            return base == first ? null : of(operators, base, base);
+        }
+        return found;
+    }
+
+    private static @Nullable Operator of(List<Operator> operators, int left, int right) {
+        for (var operator : operators) {
+            if (operator.left() == left && operator.right() == right) {
+                return operator;
+            }
+        }
+        return null;
+    }
+
+    private Operator prefix(List<String> name, int right, int location) {
+        var candidates = named(name, location);
+        var found = of(candidates, 0, right);
+        if (found != null) {
+            return found;
+        }
+        var prefixes = new ArrayList<OverloadCandidate>();
+        for (var operator : candidates) {
+            if (operator.kind() == OperatorKind.PREFIX) {
+                prefixes.add(new OverloadCandidate(operator.oid(), new int[] {operator.right()}));
+            }
+        }
+        var text = String.join(".", name);
+        return choose(prefixes, new int[] {right}, () -> text + " " + types.name(right), location);
+    }
+
+    private Operator choose(
+            List<OverloadCandidate> candidates,
+            int[] arguments,
+            Supplier<String> signature,
+            int location) {
+        int count = arguments.length;
+        var callable = OverloadResolution.callable(analysis, arguments, count, candidates);
+        if (callable.size() == 1) {
+            return BuiltInOperators.get(callable.getFirst().oid());
+        }
+        if (callable.isEmpty()) {
+            throw new SqlException(
+                            SqlState.UNDEFINED_FUNCTION,
+                            "operator does not exist: " + signature.get())
+                    .withHint(
+                            count == 1
+                                    ? "No operator matches the given name and argument type. You"
+                                            + " might need to add an explicit type cast."
+                                    : "No operator matches the given name and argument types. You"
+                                            + " might need to add explicit type casts.")
+                    .at(location);
+        }
+        var best = OverloadResolution.best(analysis, arguments, count, callable);
+        if (best == null) {
+            throw new SqlException(
+                            SqlState.AMBIGUOUS_FUNCTION,
+                            "operator is not unique: " + signature.get())
+                    .withHint(
+                            "Could not choose a best candidate operator. You might need to add"
+                                    + " explicit type casts.")
+                    .at(location);
+        }
+        return BuiltInOperators.get(best.oid());
+    }
+
+    /// All operators are built in; a schema before the name must be theirs.
+    private List<Operator> named(List<String> name, int location) {
+        if (name.size() > 1) {
+            var qualified = QualifiedName.of(name);
+            var schema = qualified.schema();
+            if (schema != null
+                    && QualifiedName.namespace(schema, analysis.catalog, location) != PG_CATALOG) {
+                return List.of();
+            }
+        }
+        return BuiltInOperators.named(name.getLast());
+    }
+}

@@ -1,0 +1,88 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.type.Oids;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The aggregates with WITHIN GROUP: ordered-set ones, as `percentile_cont`, and hypothetical-set
+/// ones, as `rank`, whose direct arguments are a row to look for.
+final class OrderedSetAnalyzer {
+
+    /// How many direct arguments each takes; -1 for hypothetical-set ones: as many as it sorts by.
+    private static final Map<Integer, Integer> DIRECT = new HashMap<>();
+
+    static {
+        for (var row : Seed.of("pg_aggregate").rows()) {
+            char kind = row.letter("aggkind");
+            if (kind != 'n') {
+                DIRECT.put(
+                        row.oid("aggfnoid"),
+                        kind == 'h' ? -1 : Integer.parseInt(row.text("aggnumdirectargs")));
+            }
+        }
+    }
+
+    private OrderedSetAnalyzer() {}
+
+    static boolean isOne(Procedure procedure) {
+        return DIRECT.containsKey(procedure.oid());
+    }
+
+    /// Checks the number of arguments and gives the hypothetical row the types of what is sorted.
+    static void unify(
+            QueryScope scope,
+            Procedure procedure,
+            int sorted,
+            List<Expr> arguments,
+            int[] declared) {
+        var expected = DIRECT.get(procedure.oid());
+        if (expected == null) {
+            return;
+        }
+        int direct = arguments.size() - sorted;
+        if (expected >= 0) {
+            if (direct != expected) {
+                throw wrongCount(
+                        procedure,
+                        "There is an ordered-set aggregate %s, but it requires %d direct argument%s, not %d."
+                                .formatted(
+                                        procedure.name(),
+                                        expected,
+                                        expected == 1 ? "" : "s",
+                                        direct));
+            }
+            return;
+        }
+        if (direct != sorted) {
+            throw wrongCount(
+                    procedure,
+                    ("To use the hypothetical-set aggregate %s, the number of hypothetical direct"
+                                    + " arguments (here %d) must match the number of ordering"
+                                    + " columns (here %d).")
+                            .formatted(procedure.name(), direct, sorted));
+        }
+        var common = scope.analysis.commonType;
+        for (int i = 0; i < direct; i++) {
+            // What is sorted decides first.
+            var pair = List.of(arguments.get(direct + i), arguments.get(i));
+            int type = common.of(pair, "WITHIN GROUP");
+            arguments.set(i, common.coerce(arguments.get(i), type, "WITHIN GROUP"));
+            arguments.set(
+                    direct + i, common.coerce(arguments.get(direct + i), type, "WITHIN GROUP"));
+            assert declared[i] == Oids.ANY;
+        }
+    }
+
+    private static SqlException wrongCount(Procedure procedure, String hint) {
+        return new SqlException(
+                        SqlState.UNDEFINED_FUNCTION,
+                        "function " + procedure.name() + " does not exist")
+                .withHint(hint);
+    }
+}

@@ -1,0 +1,167 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.TypeCategory;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.sql.type.ObjectNames;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TypeNames;
+import java.util.List;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/// The names that one view of the catalog gives to oids, and the other way round: for the reg*
+/// types. Unqualified names are looked up in the view's search path.
+public final class RegTypeNames implements ObjectNames {
+
+    private static final int PG_CATALOG = 11;
+
+    private final CatalogView catalog;
+    private final List<Integer> searchPath;
+    private final ObjectNames session;
+
+    public RegTypeNames(CatalogView catalog) {
+        this(catalog, catalog.searchPath(), ObjectNames.NONE);
+    }
+
+    /// @param session checks domains
+    RegTypeNames(CatalogView catalog, List<Integer> searchPath, ObjectNames session) {
+        this.catalog = catalog;
+        this.searchPath = searchPath;
+        this.session = session;
+    }
+
+    @Override
+    public void checkDomain(int domain, @Nullable Object value) {
+        session.checkDomain(domain, value);
+    }
+
+    @Override
+    public long oid(int type, String name) {
+        return Integer.toUnsignedLong(new ObjectNameReader(catalog, searchPath).read(type, name));
+    }
+
+    @Override
+    public String name(int type, long oid) {
+        int id = (int) oid;
+        var name =
+                switch (type) {
+                    case Oids.REGCLASS -> relation(id);
+                    case Oids.REGTYPE -> type(id);
+                    case Oids.REGNAMESPACE -> {
+                        var namespace = catalog.namespace(id);
+                        yield namespace == null
+                                ? "" + id
+                                : IdentifierQuoting.quote(namespace.name());
+                    }
+                    case Oids.REGROLE -> {
+                        var role = catalog.role(id);
+                        yield role == null ? "" + id : IdentifierQuoting.quote(role.name());
+                    }
+                    case Oids.REGCOLLATION -> Collations.name(id);
+                    case Oids.REGPROC, Oids.REGPROCEDURE -> function(id, type == Oids.REGPROC);
+                    case Oids.REGOPER, Oids.REGOPERATOR -> operator(id, type == Oids.REGOPER);
+                    default -> null;
+                };
+        return name == null ? Long.toString(oid) : name;
+    }
+
+    private @Nullable String relation(int oid) {
+        var relation = catalog.relation(oid);
+        if (relation != null) {
+            return qualified(relation.namespace(), relation.name());
+        }
+        var table = catalog.tableOfIndex(oid);
+        var index = table == null ? null : table.index(oid);
+        return table == null || index == null ? null : qualified(table.namespace(), index.name());
+    }
+
+    /// With the schema, unless the name alone finds the same relation.
+    private String qualified(int namespace, String name) {
+        for (int path : searchPath) {
+            if (path == namespace) {
+                return IdentifierQuoting.quote(name);
+            }
+            if (catalog.relation(path, name) != null || catalog.tableOfIndex(path, name) != null) {
+                break;
+            }
+        }
+        return prefix(namespace) + IdentifierQuoting.quote(name);
+    }
+
+    private String prefix(int namespace) {
+        var schema = catalog.namespace(namespace);
+        return schema == null ? "" : IdentifierQuoting.quote(schema.name()) + ".";
+    }
+
+    private @Nullable String type(int oid) {
+        var type = catalog.type(oid);
+        return type == null ? null : type(type);
+    }
+
+    private String type(PgType type) {
+        if (type.category() == TypeCategory.ARRAY && type.array() == 0 && type.element() != 0) {
+            var element = catalog.type(type.element());
+            return element == null ? type.name() : type(element) + "[]";
+        }
+        for (int path : searchPath) {
+            if (path == type.namespace()) {
+                return TypeNames.format(type);
+            }
+            if (catalog.type(path, type.name()) != null) {
+                break;
+            }
+        }
+        return type.namespace() == PG_CATALOG
+                ? TypeNames.format(type)
+                : prefix(type.namespace()) + TypeNames.format(type);
+    }
+
+    private boolean isVisible(Procedure procedure) {
+        return searchPath.contains(procedure.namespace());
+    }
+
+    private @Nullable String function(int oid, boolean isNameOnly) {
+        var procedure = ProcedureCatalog.of(catalog, oid);
+        if (procedure == null) {
+            return null;
+        }
+        var name = IdentifierQuoting.quote(procedure.name());
+        if (isNameOnly) {
+            boolean isUnique =
+                    isVisible(procedure)
+                            && ProcedureCatalog.named(catalog, procedure.name()).stream()
+                                            .filter(this::isVisible)
+                                            .count()
+                                    == 1;
+            return isUnique ? name : prefix(procedure.namespace()) + name;
+        }
+        var signature = new StringJoiner(",", name + "(", ")");
+        procedure.argumentTypes().forEach(type -> signature.add(type(type)));
+        return isVisible(procedure)
+                ? signature.toString()
+                : prefix(procedure.namespace()) + signature;
+    }
+
+    private @Nullable String operator(int oid, boolean isNameOnly) {
+        var operator = BuiltInOperators.of(oid);
+        if (operator == null) {
+            return null;
+        }
+        if (isNameOnly) {
+            return BuiltInOperators.named(operator.name()).size() == 1
+                    ? operator.name()
+                    : "pg_catalog." + operator.name();
+        }
+        return operator.name()
+                + "("
+                + (operator.left() == 0 ? "NONE" : type(operator.left()))
+                + ","
+                + type(operator.right())
+                + ")";
+    }
+}

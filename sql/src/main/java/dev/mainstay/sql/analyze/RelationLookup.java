@@ -1,0 +1,96 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
+import org.jspecify.annotations.Nullable;
+
+/// Finds relations by name.
+final class RelationLookup {
+
+    private RelationLookup() {}
+
+    static @Nullable Relation find(AnalysisState analysis, @Nullable String schema, String name) {
+        var catalog = analysis.catalog;
+        if (schema != null) {
+            var namespace = catalog.namespace(schema);
+            return namespace == null ? null : in(catalog, namespace.oid(), name);
+        }
+        for (int namespace : analysis.searchPath) {
+            var relation = in(catalog, namespace, name);
+            if (relation != null) {
+                return relation;
+            }
+        }
+        // The keys of the etcd API need no schema as long as nothing else has their name.
+        return name.equals("kv") ? catalog.relation(BuiltInObjects.HA, name) : null;
+    }
+
+    /// The view of `pg_stat_statements` is found in the schema of its extension too.
+    private static @Nullable Relation in(CatalogView catalog, int namespace, String name) {
+        var relation = catalog.relation(namespace, name);
+        if (relation != null || !name.equals("pg_stat_statements")) {
+            return relation;
+        }
+        var extension = catalog.extension(BuiltInObjects.STATEMENT_STATISTICS);
+        return extension != null && extension.namespace() == namespace
+                ? catalog.relation(BuiltInObjects.HA, name)
+                : null;
+    }
+
+    /// 42P01 if there is none.
+    static Relation get(AnalysisState analysis, RangeVar name) {
+        int location = name.location() + 1;
+        var catalogName = name.catalogname();
+        if (catalogName != null && !catalogName.equals(QualifiedName.DATABASE)) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cross-database references are not implemented: \""
+                                    + name.text()
+                                    + "\"")
+                    .at(location);
+        }
+        analysis.use(name.schemaname());
+        var relation = find(analysis, name.schemaname(), name.relname());
+        if (relation == null) {
+            throw missing(analysis, name).at(location);
+        }
+        if (relation.kind() == RelationKind.COMPOSITE_TYPE) {
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "\"" + relation.name() + "\" is a composite type")
+                    .at(location);
+        }
+        analysis.context.relations().accept(relation.oid());
+        return relation;
+    }
+
+    private static SqlException missing(AnalysisState analysis, RangeVar name) {
+        var schema = name.schemaname();
+        boolean isIndex =
+                schema == null
+                        ? analysis.searchPath.stream()
+                                .anyMatch(path ->
+                                        analysis.catalog.tableOfIndex(path, name.relname()) != null)
+                        : isIndex(analysis, schema, name.relname());
+        if (isIndex) {
+            return new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE, "\"" + name.relname() + "\" is an index");
+        }
+        return new SqlException(
+                SqlState.UNDEFINED_TABLE,
+                "relation \""
+                        + (schema == null ? "" : schema + ".")
+                        + name.relname()
+                        + "\" does not exist");
+    }
+
+    private static boolean isIndex(AnalysisState analysis, String schema, String name) {
+        var namespace = analysis.catalog.namespace(schema);
+        return namespace != null && analysis.catalog.tableOfIndex(namespace.oid(), name) != null;
+    }
+}

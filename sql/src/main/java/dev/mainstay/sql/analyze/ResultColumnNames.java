@@ -1,0 +1,99 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.Expression.AExprKind;
+import dev.mainstay.sql.ast.Expression.AIndirection;
+import dev.mainstay.sql.ast.Expression.Indirection;
+import dev.mainstay.sql.ast.Expression.SubLinkType;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// The name that a result column gets where none is written.
+final class ResultColumnNames {
+
+    private static final String NONE = "?column?";
+
+    /// @param isWeak a better one may stand further out
+    private record Name(String text, boolean isWeak) {}
+
+    private ResultColumnNames() {}
+
+    /// @param analyzed the same expression after analysis, which knows what subqueries call their
+    ///   column
+    static String of(Expression expression, @Nullable Expr analyzed) {
+        var name = find(expression, analyzed);
+        return name == null ? NONE : name.text();
+    }
+
+    private static Name strong(String text) {
+        return new Name(text, false);
+    }
+
+    private static @Nullable Name find(@Nullable Expression expression, @Nullable Expr analyzed) {
+        return switch (expression) {
+            case null -> null;
+            case Expression.ColumnRef column when !column.fields().isEmpty() ->
+                    strong(column.fields().getLast());
+            case AIndirection indirection -> {
+                Name field = null;
+                for (var step : indirection.indirection()) {
+                    if (step instanceof Indirection.Field(var text)) {
+                        field = strong(text);
+                    }
+                }
+                yield field == null ? find(indirection.arg(), analyzed) : field;
+            }
+            case Expression.FuncCall call -> strong(call.funcname().getLast());
+            case Expression.AExpr operation when operation.kind() == AExprKind.NULLIF ->
+                    strong("nullif");
+            case Expression.TypeCast cast -> {
+                var inner = find(cast.arg(), analyzed);
+                yield inner == null || inner.isWeak()
+                        ? new Name(cast.typeName().names().getLast(), true)
+                        : inner;
+            }
+            case Expression.CollateClause collate -> find(collate.arg(), analyzed);
+            case Expression.GroupingFunc _ -> strong("grouping");
+            case Expression.SubLink link -> subquery(link, analyzed);
+            case Expression.CaseExpr choice -> {
+                var inner = find(choice.defresult(), analyzed);
+                yield inner == null || inner.isWeak() ? new Name("case", true) : inner;
+            }
+            case Expression.AArrayExpr _ -> strong("array");
+            case Expression.RowExpr _ -> strong("row");
+            case Expression.CoalesceExpr _ -> strong("coalesce");
+            case Expression.MinMaxExpr minMax -> strong(minMax.isGreatest() ? "greatest" : "least");
+            case Expression.SqlValueFunction value -> strong(ExpressionAnalyzer.sqlName(value));
+            case Expression.XmlExpr xml when xml.op() != Expression.XmlExprOp.IS_DOCUMENT ->
+                    strong(xml.op().name().toLowerCase(Locale.ROOT));
+            case Expression.XmlSerialize _ -> strong("xmlserialize");
+            default -> null;
+        };
+    }
+
+    private static @Nullable Name subquery(Expression.SubLink link, @Nullable Expr analyzed) {
+        if (link.subLinkType() == SubLinkType.EXISTS) {
+            return strong("exists");
+        }
+        if (link.subLinkType() == SubLinkType.ARRAY) {
+            return strong("array");
+        }
+        if (link.subLinkType() != SubLinkType.EXPR || analyzed == null) {
+            return null;
+        }
+        int location = link.location() + 1;
+        Name[] found = {null};
+        ExprTree.contains(
+                analyzed,
+                e -> {
+                    if (e instanceof Expr.SubLink inner && inner.location() == location) {
+                        found[0] = strong(inner.query().targets.getFirst().name());
+                        return true;
+                    }
+                    return false;
+                });
+        return found[0];
+    }
+}

@@ -1,0 +1,92 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Expr.BoolKind;
+import dev.mainstay.sql.query.RowCompareKind;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `(a, b) < (c, d)`: column by column, with an operator for each.
+final class RowComparisonAnalyzer {
+
+    private RowComparisonAnalyzer() {}
+
+    static Expr compare(
+            QueryScope scope, List<String> name, List<Expr> left, List<Expr> right, int location) {
+        if (left.size() != right.size()) {
+            throw unequalLengths(location);
+        }
+        if (left.isEmpty()) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED, "cannot compare rows of zero length")
+                    .at(location);
+        }
+        var pairs = new ArrayList<Expr>(left.size());
+        for (int i = 0; i < left.size(); i++) {
+            pairs.add(pair(scope, name, left.get(i), right.get(i), location));
+        }
+        if (pairs.size() == 1) {
+            return pairs.getFirst();
+        }
+        return switch (BuiltInOperators.get(((Expr.OperatorCall) pairs.getFirst()).operator())
+                .name()) {
+            case "=" -> new Expr.Bool(BoolKind.AND, pairs, location);
+            case "<>" -> new Expr.Bool(BoolKind.OR, pairs, location);
+            case "<" -> ordered(RowCompareKind.LESS, pairs);
+            case "<=" -> ordered(RowCompareKind.LESS_OR_EQUAL, pairs);
+            case ">=" -> ordered(RowCompareKind.GREATER_OR_EQUAL, pairs);
+            case ">" -> ordered(RowCompareKind.GREATER, pairs);
+            default ->
+                    throw new SqlException(
+                                    SqlState.FEATURE_NOT_SUPPORTED,
+                                    "could not determine interpretation of row comparison operator "
+                                            + String.join(".", name))
+                            .withHint(
+                                    "Row comparison operators must be associated with btree"
+                                            + " operator families.")
+                            .at(location);
+        };
+    }
+
+    static SqlException unequalLengths(int location) {
+        return new SqlException(
+                        SqlState.SYNTAX_ERROR, "unequal number of entries in row expressions")
+                .at(location);
+    }
+
+    private static Expr pair(
+            QueryScope scope, List<String> name, Expr left, Expr right, int location) {
+        var call = scope.analysis.operations.call(name, left, right, location);
+        if (call.type() != Oids.BOOL) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "row comparison operator must yield type boolean, not type "
+                                    + scope.analysis.types.name(call.type()))
+                    .at(location);
+        }
+        if (SetReturningCalls.isIn(call)) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "row comparison operator must not return a set")
+                    .at(location);
+        }
+        return call;
+    }
+
+    private static Expr ordered(RowCompareKind kind, List<Expr> pairs) {
+        var operators = new ArrayList<Integer>();
+        var left = new ArrayList<Expr>();
+        var right = new ArrayList<Expr>();
+        for (var pair : pairs) {
+            var call = (Expr.OperatorCall) pair;
+            operators.add(call.operator());
+            left.add(call.arguments().getFirst());
+            right.add(call.arguments().get(1));
+        }
+        return new Expr.RowCompare(kind, operators, left, right);
+    }
+}

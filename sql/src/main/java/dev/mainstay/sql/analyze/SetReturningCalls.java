@@ -1,0 +1,44 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+
+/// Finds calls of set-returning functions.
+final class SetReturningCalls {
+
+    private SetReturningCalls() {}
+
+    static boolean isIn(Expr expression) {
+        return place(expression) >= 0;
+    }
+
+    /// Where the first such call is, 0 if that is not known; -1 if there is none.
+    static int place(Expr expression) {
+        int[] place = {-1};
+        ExprTree.contains(
+                expression,
+                e -> {
+                    if (e instanceof Expr.FunctionCall call && call.returnsSet()) {
+                        place[0] = call.location();
+                        return true;
+                    }
+                    return false;
+                });
+        return place[0];
+    }
+
+    /// Whether one may stand here, in the place that `scope` is at.
+    static void check(QueryScope scope, int location) {
+        if (!scope.kind.allowsSets()) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "set-returning functions are not allowed in " + scope.kind.place)
+                    .at(location);
+        }
+        if (scope.kind != ExpressionKind.FROM_FUNCTION) {
+            scope.query.hasSetReturning = true;
+        }
+    }
+}

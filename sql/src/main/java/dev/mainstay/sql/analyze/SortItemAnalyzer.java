@@ -1,0 +1,60 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.SortBy;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.DefaultOrders;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
+
+/// How one item of an ORDER BY sorts: by which operators, and where nulls go.
+record SortItemAnalyzer(int operator, int equality, boolean isDescending, boolean areNullsFirst) {
+
+    static SortItemAnalyzer of(AnalysisState analysis, SortBy item, Expr key) {
+        int location = item.location() >= 0 ? item.location() + 1 : ExprLocations.of(key);
+        if (item.sortbyDir() == SortBy.Dir.USING) {
+            return using(analysis, item, key, location);
+        }
+        var order = SortOperators.sortable(analysis, key.type(), location);
+        boolean isDescending = item.sortbyDir() == SortBy.Dir.DESC;
+        return new SortItemAnalyzer(
+                isDescending ? order.greater() : order.less(),
+                order.equal(),
+                isDescending,
+                areNullsFirst(item, isDescending));
+    }
+
+    /// Nulls count as larger than all else.
+    private static boolean areNullsFirst(SortBy item, boolean isDescending) {
+        return switch (item.sortbyNulls()) {
+            case DEFAULT -> isDescending;
+            case FIRST -> true;
+            case LAST -> false;
+        };
+    }
+
+    private static SortItemAnalyzer using(
+            AnalysisState analysis, SortBy item, Expr key, int location) {
+        var operator = analysis.operations.binary(item.useOp(), key.type(), key.type(), location);
+        var order = DefaultOrders.ofOperator(operator.oid());
+        if (order == null) {
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "operator "
+                                    + String.join(".", item.useOp())
+                                    + " is not a valid ordering operator")
+                    .withHint(
+                            "Ordering operators must be \"<\" or \">\" members of btree operator"
+                                    + " families.")
+                    .at(location);
+        }
+        // Rows are sorted by their type's own order. The pattern operators agree with it, since
+        // text sorts by code points; *< follows PostgreSQL's bytes on disk.
+        if (operator.left() == Oids.RECORD && !order.equals(DefaultOrders.of(Oids.RECORD))) {
+            throw SqlException.unsupported("sorting rows by their binary image").at(location);
+        }
+        boolean isLess = order.less() == operator.oid();
+        return new SortItemAnalyzer(
+                operator.oid(), order.equal(), !isLess, areNullsFirst(item, !isLess));
+    }
+}

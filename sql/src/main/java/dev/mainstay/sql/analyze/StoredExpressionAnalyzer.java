@@ -1,0 +1,105 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Expressions that the catalog keeps as SQL: defaults, checks, what indexes and generated columns
+/// compute.
+final class StoredExpressionAnalyzer {
+
+    private static final long CACHED_BYTES_MAX = 2 << 20;
+
+    /// The parsed defaults of parameters, by their text.
+    private static final BoundedCache<String, Expression> DEFAULTS =
+            new BoundedCache<>(CACHED_BYTES_MAX);
+
+    private StoredExpressionAnalyzer() {}
+
+    /// The default of a function's parameter, from 0.
+    static Expr defaultOf(AnalysisState analysis, Procedure procedure, int parameter) {
+        int first = procedure.argumentTypes().size() - procedure.defaults().size();
+        var text = procedure.defaults().get(parameter - first);
+        var parsed = DEFAULTS.get(text);
+        if (parsed == null) {
+            parsed = Parser.parseExpression(text);
+            DEFAULTS.put(text, parsed);
+        }
+        var value =
+                ExpressionAnalyzer.analyze(new QueryScope(analysis.ofStoredText(), null), parsed);
+        int type = procedure.argumentTypes().get(parameter);
+        // What PostgreSQL's own functions say fits.
+        boolean isOwn = Integer.compareUnsigned(procedure.oid(), CatalogKeys.FIRST_OID) < 0;
+        var fitted =
+                isOwn || value.type() == type || value.type() == Oids.UNKNOWN
+                        ? null
+                        : analysis.coercions.toTarget(value, type, -1, CoercionMode.assignment(0));
+        return LocationStripper.of(fitted == null ? value : fitted);
+    }
+
+    /// @param relation whose columns it may use, as entry 1
+    /// @param type to which the value is fitted as in an assignment, or 0
+    static Expr expression(
+            AnalysisState analysis,
+            @Nullable Relation relation,
+            String text,
+            ExpressionKind kind,
+            int type,
+            int typmod) {
+        var parsed = Parser.parseExpression(text);
+        return LocationStripper.of(
+                expression(analysis.ofStoredText(), relation, parsed, kind, type, typmod));
+    }
+
+    static Expr domainCheck(AnalysisState analysis, String text, int type, int typmod) {
+        var scope = new QueryScope(analysis.ofStoredText(), null);
+        scope.domainValue = new Expr.CaseValue(type, typmod, true);
+        return ExpressionAnalyzer.analyze(
+                scope, Parser.parseExpression(text), ExpressionKind.CHECK);
+    }
+
+    /// The condition of a trigger: its table's columns as those of `old` (entry 1) and `new` (2).
+    static Expr triggerCondition(AnalysisState analysis, Relation relation, Expression written) {
+        var scope = new QueryScope(analysis, null);
+        for (var name : new String[] {"old", "new"}) {
+            var alias = new TableRef.Alias(name, List.of());
+            scope.namespace.add(RangeTable.table(scope, relation, false, alias, true));
+        }
+        var condition = ExpressionAnalyzer.analyze(scope, written, ExpressionKind.TRIGGER_WHEN);
+        return analysis.coercions.toBoolean(condition, "WHEN");
+    }
+
+    /// An expression as written, its places kept.
+    static Expr expression(
+            AnalysisState analysis,
+            @Nullable Relation relation,
+            Expression written,
+            ExpressionKind kind,
+            int type,
+            int typmod) {
+        var scope = new QueryScope(analysis, null);
+        if (relation != null) {
+            scope.namespace.add(RangeTable.table(scope, relation, false, null, true));
+        }
+        var expression = ExpressionAnalyzer.analyze(scope, written, kind);
+        if (type == 0) {
+            return expression;
+        }
+        var fitted =
+                analysis.coercions.toTarget(expression, type, typmod, CoercionMode.assignment(0));
+        if (fitted == null) {
+            throw analysis.coercions
+                    .cannotCast(expression.type(), type)
+                    .at(ExprLocations.of(expression));
+        }
+        return fitted;
+    }
+}

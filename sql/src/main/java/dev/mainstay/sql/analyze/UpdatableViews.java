@@ -1,0 +1,258 @@
+package dev.mainstay.sql.analyze;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.LevelShift;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.Query.FromItem;
+import dev.mainstay.sql.query.Query.InnerView;
+import dev.mainstay.sql.query.Query.ViewCheck;
+import dev.mainstay.sql.query.QueryTree;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.SecurityBarriers;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Views whose rows are rows of one table, so that writing them can mean writing those.
+final class UpdatableViews {
+
+    /// A view seen through to its table.
+    ///
+    /// @param base the table
+    /// @param columns what each column of the view is, over columns of entry `entry`
+    /// @param conditions that rows must meet to be in the view
+    /// @param isBarrier whether it or a view below it has `security_barrier`
+    /// @param innerViews those between the view and the table, from the outside in
+    /// @param checks what WITH CHECK OPTION asks of written rows, inner views first
+    record Opened(
+            Relation base,
+            int entry,
+            List<Expr> columns,
+            List<Expr> conditions,
+            boolean isBarrier,
+            List<InnerView> innerViews,
+            List<ViewCheck> checks) {
+
+        /// The view's column for each of the table's that it shows.
+        Map<Integer, Integer> shown() {
+            var shown = new HashMap<Integer, Integer>();
+            for (int i = 0; i < columns.size(); i++) {
+                if (columns.get(i) instanceof Expr.Var column) {
+                    shown.putIfAbsent(column.attribute(), i + 1);
+                }
+            }
+            return shown;
+        }
+    }
+
+    private final AnalysisState analysis;
+    private final Query.Command command;
+
+    private UpdatableViews(AnalysisState analysis, Query.Command command) {
+        this.analysis = analysis;
+        this.command = command;
+    }
+
+    /// @param entry the place that the table has or will have in the range table
+    static Opened open(AnalysisState analysis, Relation view, Query.Command command, int entry) {
+        return new UpdatableViews(analysis, command).open(view, entry, false);
+    }
+
+    /// The columns of a view that UPDATE can set, by number; null if its rows can't be changed.
+    static @Nullable Set<Integer> writableColumns(AnalysisState analysis, Relation view) {
+        try {
+            var opened = open(analysis, view, Query.Command.UPDATE, 1);
+            var writable = new TreeSet<Integer>();
+            for (int i = 0; i < opened.columns().size(); i++) {
+                if (opened.columns().get(i) instanceof Expr.Var variable
+                        && variable.attribute() > 0) {
+                    writable.add(i + 1);
+                }
+            }
+            return writable;
+        } catch (SqlException _) {
+            return null;
+        }
+    }
+
+    /// @param isChecked whether an outer view asks its inner ones to check rows too
+    private Opened open(Relation view, int entry, boolean isChecked) {
+        var option = view.options().get("check_option");
+        boolean isCascaded = isChecked || "cascaded".equalsIgnoreCase(option);
+        var query = ViewExpander.open(analysis, view);
+        var obstacle = obstacle(query);
+        if (obstacle != null) {
+            throw notUpdatable(view, obstacle);
+        }
+        int source = ((FromItem.Entry) query.from.getFirst()).entry();
+        var below =
+                switch (query.range.get(source - 1)) {
+                    case RangeEntry.Table table -> base(table, entry);
+                    case RangeEntry.Subquery inner when inner.view() != 0 ->
+                            open(relation(inner.view()), entry, isCascaded);
+                    default ->
+                            throw notUpdatable(
+                                    view, "Views that do not select from a single table or view");
+                };
+        var columns = new ArrayList<Expr>();
+        for (var target : query.targets) {
+            if (!target.isJunk()) {
+                columns.add(replace(target.expression(), source, 0, below.columns()));
+            }
+        }
+        var conditions =
+                query.where == null
+                        ? below.conditions()
+                        : and(
+                                below.conditions(),
+                                below.isBarrier(),
+                                replace(query.where, source, 0, below.columns()));
+        boolean isBarrier = below.isBarrier() || view.isOn(SecurityBarriers.OPTION);
+        var inner = new ArrayList<>(below.innerViews());
+        if (query.range.get(source - 1) instanceof RangeEntry.Subquery nested) {
+            inner.addFirst(new InnerView(nested.view(), below.shown()));
+        }
+        var checks = new ArrayList<>(below.checks());
+        // Another copy: planning takes queries apart.
+        var again = isCascaded || option != null ? ViewExpander.open(analysis, view).where : null;
+        if (again != null) {
+            checks.add(new ViewCheck(view.name(), replace(again, source, 0, below.columns())));
+        }
+        return new Opened(below.base(), entry, columns, conditions, isBarrier, inner, checks);
+    }
+
+    /// The conditions of a view, and one that is asked of its rows.
+    static List<Expr> and(List<Expr> ofView, boolean isBarrier, Expr condition) {
+        if (isBarrier) {
+            return SecurityBarriers.behind(ofView, condition);
+        }
+        var all = new ArrayList<>(ofView);
+        all.add(condition);
+        return all;
+    }
+
+    private Relation relation(int oid) {
+        var relation = analysis.catalog.relation(oid);
+        if (relation == null) {
+            throw new AssertionError(oid);
+        }
+        return relation;
+    }
+
+    private Opened base(RangeEntry.Table table, int entry) {
+        var relation = relation(table.relation());
+        TargetTables.check(relation);
+        var columns = new ArrayList<Expr>();
+        for (var column : relation.columns()) {
+            columns.add(new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0));
+        }
+        return new Opened(relation, entry, columns, List.of(), false, List.of(), List.of());
+    }
+
+    /// Columns of entry `source`, `depth` queries outwards, become what they stand for.
+    private static Expr replace(Expr expression, int source, int depth, List<Expr> columns) {
+        if (expression instanceof Expr.Var variable
+                && variable.entry() == source
+                && variable.levelsUp() == depth) {
+            if (variable.attribute() == 0) {
+                throw SqlException.unsupported("writing to a view with a row in it");
+            }
+            if (variable.attribute() < 0) {
+                int entry = ((Expr.Var) columns.getFirst()).entry();
+                return new Expr.Var(entry, variable.attribute(), variable.type(), -1, depth, 0);
+            }
+            return LevelShift.raise(columns.get(variable.attribute() - 1), depth);
+        }
+        if (expression instanceof Expr.SubLink link) {
+            replace(link.query(), source, depth + 1, columns);
+        }
+        return ExprTree.map(expression, child -> replace(child, source, depth, columns));
+    }
+
+    private static void replace(Query query, int source, int depth, List<Expr> columns) {
+        QueryTree.rewrite(query, expression -> replace(expression, source, depth, columns));
+        QueryTree.eachSubquery(query, inner -> replace(inner, source, depth + 1, columns));
+    }
+
+    /// Why rows of the view are not rows of a table, as errors say it.
+    static @Nullable String obstacle(Query query) {
+        if (!query.distinct.isEmpty()) {
+            return "Views containing DISTINCT";
+        }
+        if (!query.groupBy.isEmpty() || !query.groupingSets.isEmpty()) {
+            return "Views containing GROUP BY";
+        }
+        if (query.having != null) {
+            return "Views containing HAVING";
+        }
+        if (query.setOperation != null) {
+            return "Views containing UNION, INTERSECT, or EXCEPT";
+        }
+        if (!query.ctes.isEmpty()) {
+            return "Views containing WITH";
+        }
+        if (query.limit != null || query.offset != null) {
+            return "Views containing LIMIT or OFFSET";
+        }
+        if (query.hasAggregates) {
+            return "Views that return aggregate functions";
+        }
+        if (query.hasWindows) {
+            return "Views that return window functions";
+        }
+        if (query.hasSetReturning) {
+            return "Views that return set-returning functions";
+        }
+        return query.from.size() == 1 && query.from.getFirst() instanceof FromItem.Entry
+                ? null
+                : "Views that do not select from a single table or view";
+    }
+
+    private SqlException notUpdatable(Relation view, String obstacle) {
+        var name = command.name();
+        var verb =
+                switch (command) {
+                    case INSERT -> "insert into";
+                    case DELETE -> "delete from";
+                    default -> "update";
+                };
+        var doing =
+                switch (command) {
+                    case INSERT -> "inserting into";
+                    case DELETE -> "deleting from";
+                    default -> "updating";
+                };
+        return new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "cannot " + verb + " view \"" + view.name() + "\"")
+                .withDetail(obstacle + " are not automatically updatable.")
+                .withHint(
+                        "To enable %s the view, provide an INSTEAD OF %s trigger or an unconditional ON %s DO INSTEAD rule."
+                                .formatted(doing, name, name));
+    }
+
+    /// 0A000 for a column of the view that only computes.
+    static SqlException notWritable(Query.Command command, Relation view, String column) {
+        return new SqlException(
+                        SqlState.FEATURE_NOT_SUPPORTED,
+                        "cannot %s column \"%s\" of view \"%s\""
+                                .formatted(
+                                        command == Query.Command.INSERT
+                                                ? "insert into"
+                                                : command.name().toLowerCase(Locale.ROOT),
+                                        column,
+                                        view.name()))
+                .withDetail(
+                        "View columns that are not columns of their base relation are not"
+                                + " updatable.");
+    }
+}

@@ -1,0 +1,140 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What a new database has: schemas, roles and the rights on them. They are stored only once they
+/// are changed; a stored object takes the place of a built-in one with the same key.
+public final class BuiltInObjects {
+
+    public static final int PG_CATALOG = 11;
+    public static final int PG_TOAST = 99;
+    public static final int PUBLIC = 2200;
+    public static final int INFORMATION_SCHEMA = 13207;
+
+    /// Mainstay's own.
+    public static final int HA = 13_300;
+
+    /// The table `ha.kv`.
+    public static final int ETCD_KEYS = 13_301;
+
+    /// The extension `pg_stat_statements`.
+    public static final int STATEMENT_STATISTICS = Extension.FIRST_OID + 2;
+
+    /// The role `postgres`.
+    public static final int SUPERUSER = 10;
+
+    public static final int DATABASE_OWNER = 6171;
+
+    /// The oids of catalogs, by which comments, grants and dependencies say what an object is.
+    public static final int CLASS_RELATION = 1259;
+
+    public static final int CLASS_TYPE = 1247;
+    public static final int CLASS_NAMESPACE = 2615;
+    public static final int CLASS_ROLE = 1260;
+    public static final int CLASS_CONSTRAINT = 2606;
+    public static final int CLASS_TRIGGER = 2620;
+    public static final int CLASS_DATABASE = 1262;
+    public static final int CLASS_PROCEDURE = 1255;
+    public static final int CLASS_EXTENSION = 3079;
+
+    /// The only database there is, and its name.
+    public static final int DATABASE = 5;
+
+    public static final String DATABASE_NAME = "postgres";
+
+    private static final Map<Key, CatalogObject> OBJECTS = objects();
+
+    private BuiltInObjects() {}
+
+    /// Whether a schema must stay as it is: all that are built in but `public`.
+    public static boolean isFixed(int namespace) {
+        return namespace != PUBLIC && Integer.compareUnsigned(namespace, CatalogKeys.FIRST_OID) < 0;
+    }
+
+    static Map<Key, CatalogObject> all() {
+        return OBJECTS;
+    }
+
+    /// The rights on built-in schemas, as a new database has them.
+    public static List<Grants> privileges() {
+        var found = new ArrayList<Grants>();
+        for (var object : OBJECTS.values()) {
+            if (object instanceof Grants grants) {
+                found.add(grants);
+            }
+        }
+        return found;
+    }
+
+    private static Map<Key, CatalogObject> objects() {
+        var list = new ArrayList<CatalogObject>();
+        list.add(new Namespace(PG_CATALOG, "pg_catalog", SUPERUSER));
+        list.add(new Namespace(PG_TOAST, "pg_toast", SUPERUSER));
+        list.add(new Namespace(PUBLIC, "public", DATABASE_OWNER));
+        list.add(new Namespace(INFORMATION_SCHEMA, "information_schema", SUPERUSER));
+        list.add(new Namespace(HA, "ha", SUPERUSER));
+        list.add(schemaGrants(HA, SUPERUSER));
+        list.add(schemaGrants(PG_CATALOG, SUPERUSER));
+        list.add(schemaGrants(INFORMATION_SCHEMA, SUPERUSER));
+        list.add(schemaGrants(PUBLIC, DATABASE_OWNER));
+        list.add(new Comment(CLASS_NAMESPACE, PG_CATALOG, 0, "system catalog schema"));
+        list.add(new Comment(CLASS_NAMESPACE, HA, 0, "the cluster, and the keys of the etcd API"));
+        list.add(new Comment(CLASS_NAMESPACE, PG_TOAST, 0, "reserved schema for TOAST tables"));
+        list.add(new Comment(CLASS_NAMESPACE, PUBLIC, 0, "standard public schema"));
+        list.add(
+                new Comment(
+                        CLASS_DATABASE, DATABASE, 0, "default administrative connection database"));
+        list.add(
+                new Role(
+                        SUPERUSER,
+                        "postgres",
+                        true,
+                        true,
+                        true,
+                        true,
+                        true,
+                        true,
+                        true,
+                        -1,
+                        null,
+                        null));
+        list.add(group(DATABASE_OWNER, "pg_database_owner"));
+        list.add(group(6181, "pg_read_all_data"));
+        list.add(group(6182, "pg_write_all_data"));
+        list.add(group(3373, "pg_monitor"));
+        list.add(group(3374, "pg_read_all_settings"));
+        list.add(group(3375, "pg_read_all_stats"));
+        list.add(group(3377, "pg_stat_scan_tables"));
+        list.add(group(4569, "pg_read_server_files"));
+        list.add(group(4570, "pg_write_server_files"));
+        list.add(group(4571, "pg_execute_server_program"));
+        list.add(group(4200, "pg_signal_backend"));
+        list.add(group(4544, "pg_checkpoint"));
+        for (int role : new int[] {3374, 3375, 3377}) {
+            list.add(new RoleMembership(role, 3373, SUPERUSER, false));
+        }
+        var byKey = new HashMap<Key, CatalogObject>();
+        list.forEach(object -> byKey.put(object.key(), object));
+        return Map.copyOf(byKey);
+    }
+
+    private static Role group(int oid, String name) {
+        return new Role(oid, name, false, false, true, false, false, false, false, -1, null, null);
+    }
+
+    private static Grants schemaGrants(int namespace, int owner) {
+        return new Grants(
+                CLASS_NAMESPACE,
+                namespace,
+                0,
+                List.of(
+                        new Grants.Grant(owner, owner, "UC", ""),
+                        new Grants.Grant(0, owner, "U", "")));
+    }
+}

@@ -1,0 +1,80 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.statemachine.mvcc.Key;
+import dev.mainstay.statemachine.mvcc.KeyRange;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+
+/// The catalog as earlier revisions saw it, with the search path of a new session. Keeps the last
+/// few that were asked for. Any thread.
+public final class CatalogHistory {
+
+    private static final int KEPT = 8;
+
+    /// Older catalogs are dropped beyond this size. A reader needs the two around a change at once.
+    private static final long BYTES_MAX = 32 << 20;
+
+    private static final int KEPT_MIN = 2;
+
+    /// A decoded object takes about so many times its stored bytes.
+    private static final int DECODED_FACTOR = 4;
+
+    private record Loaded(CatalogSnapshot catalog, long bytes) {}
+
+    /// Guarded by itself.
+    private final Deque<Loaded> kept = new ArrayDeque<>();
+
+    /// @param present is taken if it is that of the revision
+    public CatalogView at(ReadView view, long revision, CatalogView present) {
+        var changed = view.get(CatalogKeys.EPOCH, revision);
+        long epoch = changed == null ? 0 : changed.modRevision();
+        if (present.epoch() == epoch) {
+            return plain(present);
+        }
+        synchronized (kept) {
+            for (var known : kept) {
+                if (known.catalog.epoch() == epoch) {
+                    return known.catalog;
+                }
+            }
+        }
+        var loaded = load(view, revision, epoch);
+        synchronized (kept) {
+            kept.addFirst(loaded);
+            while (kept.size() > KEPT
+                    || (kept.size() > KEPT_MIN
+                            && kept.stream().mapToLong(Loaded::bytes).sum() > BYTES_MAX)) {
+                kept.removeLast();
+            }
+        }
+        return loaded.catalog;
+    }
+
+    /// The same with the search path of a new session.
+    public static CatalogView plain(CatalogView catalog) {
+        return ((CatalogSnapshot) catalog)
+                .withSearchPath(CatalogSnapshot.FIRST_PATH, BuiltInObjects.PUBLIC);
+    }
+
+    private static Loaded load(ReadView view, long revision, long epoch) {
+        var objects = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
+        long[] stored = {0};
+        view.scan(
+                new KeyRange(CatalogKeys.OBJECTS, CatalogKeys.OBJECTS_END),
+                revision,
+                false,
+                (key, version) -> {
+                    var object = StoredForm.decode(key.bytes(), version.value(), 0);
+                    if (object == null) {
+                        objects.remove(key);
+                    } else {
+                        objects.put(key, object);
+                        stored[0] += key.bytes().length + version.value().length;
+                    }
+                    return true;
+                });
+        return new Loaded(CatalogSnapshot.of(objects, epoch), DECODED_FACTOR * stored[0]);
+    }
+}

@@ -1,0 +1,246 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.catalog.CatalogContents.Name;
+import dev.mainstay.sql.type.EnumValue;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The catalog at one moment, in memory. Its contents are shared by all sessions; a session's own
+/// copy knows its search path. Immutable.
+public final class CatalogSnapshot implements CatalogView {
+
+    /// How each session calls the schema of its own temporary objects.
+    private static final String OWN_TEMPORARY = "pg_temp";
+
+    /// That of a new session.
+    static final List<Integer> FIRST_PATH =
+            List.of(BuiltInObjects.PG_CATALOG, BuiltInObjects.PUBLIC);
+
+    private final CatalogContents contents;
+    private final long epoch;
+    private final List<Integer> searchPath;
+    private final int creationNamespace;
+
+    /// See [#ofSnapshot]; null if it is this catalog.
+    private final @Nullable CatalogSnapshot older;
+
+    private CatalogSnapshot(
+            CatalogContents contents,
+            long epoch,
+            List<Integer> searchPath,
+            int creationNamespace,
+            @Nullable CatalogSnapshot older) {
+        this.older = older;
+        this.contents = contents;
+        this.epoch = epoch;
+        this.searchPath = searchPath;
+        this.creationNamespace = creationNamespace;
+    }
+
+    /// A new database's catalog, with these objects more.
+    public static CatalogSnapshot of(Collection<? extends CatalogObject> objects, long epoch) {
+        var all = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
+        objects.forEach(object -> all.put(object.key(), object));
+        return of(all, epoch);
+    }
+
+    /// @param objects by their keys, with what is left of the built-in ones
+    static CatalogSnapshot of(Map<Key, CatalogObject> objects, long epoch) {
+        return new CatalogSnapshot(
+                new CatalogContents(objects), epoch, FIRST_PATH, BuiltInObjects.PUBLIC, null);
+    }
+
+    /// A catalog that is newer than its transaction's snapshot, whose catalog is `older`.
+    static CatalogSnapshot of(Map<Key, CatalogObject> objects, long epoch, CatalogSnapshot older) {
+        return new CatalogSnapshot(
+                new CatalogContents(objects), epoch, FIRST_PATH, BuiltInObjects.PUBLIC, older);
+    }
+
+    @Override
+    public CatalogSnapshot ofSnapshot() {
+        return older == null ? this : older.withSearchPath(searchPath, creationNamespace);
+    }
+
+    /// The same catalog seen through another path; see [CatalogView#searchPath].
+    public CatalogSnapshot withSearchPath(List<Integer> path, int creation) {
+        return new CatalogSnapshot(contents, epoch, List.copyOf(path), creation, older);
+    }
+
+    /// What ALTER SYSTEM has set.
+    public Map<String, String> system() {
+        return byKey().get(RoleSettings.SYSTEM_KEY) instanceof RoleSettings settings
+                ? settings.values()
+                : Map.of();
+    }
+
+    Map<Key, CatalogObject> byKey() {
+        return contents.objects;
+    }
+
+    @Override
+    public @Nullable Relation relation(int oid) {
+        return contents.relations.get(oid);
+    }
+
+    @Override
+    public @Nullable Relation relation(int namespace, String name) {
+        return contents.relationNames.get(new Name(namespace, name));
+    }
+
+    @Override
+    public Collection<Relation> relations() {
+        return Collections.unmodifiableCollection(contents.relations.values());
+    }
+
+    @Override
+    public @Nullable Relation tableOfIndex(int index) {
+        return contents.indexes.get(index);
+    }
+
+    @Override
+    public @Nullable Relation tableOfIndex(int namespace, String index) {
+        return contents.indexNames.get(new Name(namespace, index));
+    }
+
+    @Override
+    public List<Relation> referencing(int table) {
+        return Collections.unmodifiableList(contents.referencing.getOrDefault(table, List.of()));
+    }
+
+    @Override
+    public @Nullable PgType type(int oid) {
+        return contents.types.of(oid);
+    }
+
+    @Override
+    public @Nullable PgType type(int namespace, String name) {
+        return contents.types.of(namespace, name);
+    }
+
+    @Override
+    public Collection<PgType> types() {
+        return contents.types.all();
+    }
+
+    @Override
+    public @Nullable UserType userType(int oid) {
+        return contents.userTypes.get(oid);
+    }
+
+    @Override
+    public @Nullable Routine routine(int oid) {
+        return contents.routines.get(oid);
+    }
+
+    @Override
+    public List<Routine> routines(String name) {
+        return Collections.unmodifiableList(contents.routineNames.getOrDefault(name, List.of()));
+    }
+
+    @Override
+    public Collection<Routine> routines() {
+        return Collections.unmodifiableCollection(contents.routines.values());
+    }
+
+    @Override
+    public List<EnumValue> labels(int enumType) {
+        var type = contents.userTypes.get(enumType);
+        return type == null ? List.of() : type.labels();
+    }
+
+    @Override
+    public @Nullable Namespace namespace(String name) {
+        return name.equals(OWN_TEMPORARY) ? temporary() : contents.namespaceNames.get(name);
+    }
+
+    /// The schema of the session's own temporary objects, which is always in its path.
+    private @Nullable Namespace temporary() {
+        for (int oid : searchPath) {
+            var namespace = contents.namespaces.get(oid);
+            if (namespace != null && namespace.name().startsWith(OWN_TEMPORARY)) {
+                return namespace;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public @Nullable Namespace namespace(int oid) {
+        return contents.namespaces.get(oid);
+    }
+
+    @Override
+    public Collection<Namespace> namespaces() {
+        return Collections.unmodifiableCollection(contents.namespaces.values());
+    }
+
+    @Override
+    public @Nullable Role role(String name) {
+        return contents.roleNames.get(name);
+    }
+
+    @Override
+    public @Nullable Role role(int oid) {
+        return contents.roles.get(oid);
+    }
+
+    @Override
+    public Collection<Role> roles() {
+        return Collections.unmodifiableCollection(contents.roles.values());
+    }
+
+    @Override
+    public @Nullable String comment(int catalog, int object, int column) {
+        var key = Comment.key(catalog, object, column);
+        return contents.objects.get(key) instanceof Comment comment ? comment.text() : null;
+    }
+
+    @Override
+    public @Nullable Grants grants(int catalog, int object, int column) {
+        var key = CatalogKeys.object(CatalogPrefix.GRANTS, catalog, object, column);
+        return contents.objects.get(key) instanceof Grants grants ? grants : null;
+    }
+
+    @Override
+    public @Nullable TableStatistics statistics(int relation) {
+        var key = CatalogKeys.object(CatalogPrefix.STATISTICS, relation);
+        return contents.objects.get(key) instanceof TableStatistics known ? known : null;
+    }
+
+    @Override
+    public Map<String, Object> derived() {
+        return contents.derived;
+    }
+
+    @Override
+    public @Nullable Extension extension(int oid) {
+        return (Extension) contents.objects.get(Extension.key(oid));
+    }
+
+    @Override
+    public Collection<CatalogObject> objects() {
+        return Collections.unmodifiableCollection(contents.objects.values());
+    }
+
+    @Override
+    public List<Integer> searchPath() {
+        return searchPath;
+    }
+
+    @Override
+    public int creationNamespace() {
+        return creationNamespace;
+    }
+
+    @Override
+    public long epoch() {
+        return epoch;
+    }
+}

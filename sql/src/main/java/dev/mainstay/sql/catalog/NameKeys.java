@@ -1,0 +1,42 @@
+package dev.mainstay.sql.catalog;
+
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.statemachine.mvcc.CatalogPrefix;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The names that an object occupies, as keys that only one transaction can make.
+final class NameKeys {
+
+    private NameKeys() {}
+
+    static Set<Key> of(@Nullable CatalogObject object) {
+        return switch (object) {
+            case null -> Set.of();
+            case Relation relation -> of(relation);
+            case UserType t ->
+                    Set.of(CatalogKeys.name(CatalogPrefix.TYPE, t.namespace(), t.name()));
+            case Routine f ->
+                    Set.of(CatalogKeys.name(CatalogPrefix.ROUTINE, f.namespace(), f.signature()));
+            case Namespace n -> Set.of(CatalogKeys.name(CatalogPrefix.SCHEMA, 0, n.name()));
+            case Role r -> Set.of(CatalogKeys.name(CatalogPrefix.ROLE, 0, r.name()));
+            case Comment _, Grants _, DefaultGrants _, RoleMembership _, RoleSettings _ -> Set.of();
+            case TableStatistics _, Extension _ -> Set.of();
+        };
+    }
+
+    private static Set<Key> of(Relation relation) {
+        var names = new LinkedHashSet<Key>();
+        names.add(CatalogKeys.name(CatalogPrefix.RELATION, relation.namespace(), relation.name()));
+        for (var index : relation.indexes()) {
+            names.add(CatalogKeys.name(CatalogPrefix.RELATION, relation.namespace(), index.name()));
+        }
+        if (relation.rowType() != 0) {
+            names.add(CatalogKeys.name(CatalogPrefix.TYPE, relation.namespace(), relation.name()));
+        }
+        return names;
+    }
+}

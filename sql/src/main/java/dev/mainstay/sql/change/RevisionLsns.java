@@ -1,0 +1,72 @@
+package dev.mainstay.sql.change;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.statemachine.mvcc.Position;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.function.Predicate;
+
+/// Revisions as LSNs and back, as far as the history is kept. The same on every node.
+final class RevisionLsns {
+
+    private RevisionLsns() {}
+
+    static long lsnOf(Database database, long revision) {
+        var what = "revision " + revision;
+        if (revision < 1) {
+            throw absent(what);
+        }
+        try (var view = reaching(database, what, now -> now.revision() >= revision)) {
+            if (revision < view.historyFloor()) {
+                throw gone(what);
+            }
+            return view.history().lsnOf(revision);
+        }
+    }
+
+    static long revisionOf(Database database, long lsn) {
+        var what = "position " + ChangeReader.shown(lsn);
+        try (var view =
+                reaching(database, what, now -> Long.compareUnsigned(now.lsn(), lsn) >= 0)) {
+            if (lsn < view.history().begin()) {
+                throw gone(what);
+            }
+            return view.history().revisionAt(lsn);
+        }
+    }
+
+    /// What another node has told of may not have arrived here yet.
+    private static ReadView reaching(Database database, String what, Predicate<Position> isEnough) {
+        var view = database.open();
+        if (!isEnough.test(view.position())) {
+            view.close();
+            catchUp(database);
+            view = database.open();
+        }
+        if (!isEnough.test(view.position())) {
+            view.close();
+            throw absent(what);
+        }
+        return view;
+    }
+
+    private static void catchUp(Database database) {
+        var strict = database.begin(Isolation.READ_COMMITTED, true, 0);
+        try {
+            strict.beginStatement(true);
+        } finally {
+            database.rollback(strict);
+        }
+    }
+
+    private static SqlException absent(String what) {
+        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, what + " does not exist");
+    }
+
+    private static SqlException gone(String what) {
+        return new SqlException(SqlState.SNAPSHOT_TOO_OLD, what + " is no longer kept")
+                .withHint("History goes back ha.history_retention.");
+    }
+}

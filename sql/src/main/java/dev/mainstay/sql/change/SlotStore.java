@@ -1,0 +1,184 @@
+package dev.mainstay.sql.change;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.ReplicationSlots;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.statemachine.mvcc.ReadView;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Replication slots, which lie in the store. Whoever leads reads them there before it lets history
+/// go. Any thread.
+public final class SlotStore implements ReplicationSlots {
+
+    /// Nobody has the lock for longer than one commit takes.
+    private static final long LOCK_MILLIS = 10_000;
+
+    private final Database database;
+
+    public SlotStore(Database database) {
+        this.database = database;
+    }
+
+    @Override
+    public List<Shown> all() {
+        try (var view = database.open()) {
+            return StoredSlot.all(view).stream().map(slot -> show(slot, view)).toList();
+        }
+    }
+
+    private static Shown show(StoredSlot slot, ReadView view) {
+        if (!slot.isKept(view)) {
+            return new Shown(slot.name(), null, slot.lsn() == 0 ? null : "lost");
+        }
+        boolean isOldest = slot.revision() == view.historyFloor() && slot.revision() > 1;
+        return new Shown(slot.name(), slot.lsn(), isOldest ? "extended" : "reserved");
+    }
+
+    @Override
+    public @Nullable Long create(String name, boolean keepsHistory, long most) {
+        long lsn =
+                change((transaction, view) -> {
+                    var now = view.position();
+                    var slot =
+                            keepsHistory ? used(name, now.revision(), now.lsn()) : used(name, 0, 0);
+                    return add(transaction, view, slot, most);
+                });
+        return keepsHistory ? (Long) lsn : null;
+    }
+
+    @Override
+    public void copy(String original, String name, long most) {
+        change((transaction, view) -> {
+            var slot = find(view, original);
+            if (!slot.isKept(view)) {
+                throw new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "cannot copy a replication slot that doesn't reserve WAL");
+            }
+            return add(transaction, view, used(name, slot.revision(), slot.lsn()), most);
+        });
+    }
+
+    private static StoredSlot used(String name, long revision, long lsn) {
+        return new StoredSlot(name, revision, lsn, System.currentTimeMillis());
+    }
+
+    private static long add(Transaction transaction, ReadView view, StoredSlot slot, long most) {
+        var present = StoredSlot.all(view);
+        if (present.stream().anyMatch(other -> other.name().equals(slot.name()))) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_OBJECT,
+                    "replication slot \"" + slot.name() + "\" already exists");
+        }
+        if (present.size() >= most) {
+            throw new SqlException(
+                            SqlState.CONFIGURATION_LIMIT_EXCEEDED,
+                            "all replication slots are in use")
+                    .withHint("Free one or increase max_replication_slots.");
+        }
+        transaction.put(slot.key(), slot.value());
+        return slot.lsn();
+    }
+
+    private static StoredSlot find(ReadView view, String name) {
+        return StoredSlot.all(view).stream()
+                .filter(slot -> slot.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new SqlException(
+                                SqlState.UNDEFINED_OBJECT,
+                                "replication slot \"" + name + "\" does not exist"));
+    }
+
+    @Override
+    public long advance(String name, long lsn) {
+        return change((transaction, view) -> {
+            var slot = find(view, name);
+            checkCanAdvance(slot, view, lsn);
+            long newest = view.position().lsn();
+            long target = Long.compareUnsigned(lsn, newest) < 0 ? lsn : newest;
+            var next = used(name, view.history().revisionAt(target), target);
+            transaction.put(next.key(), next.value());
+            return target;
+        });
+    }
+
+    private static void checkCanAdvance(StoredSlot slot, ReadView view, long lsn) {
+        if (!slot.isKept(view)) {
+            throw new SqlException(
+                            SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                            "replication slot \"" + slot.name() + "\" cannot be advanced")
+                    .withDetail(
+                            "This slot has never previously reserved WAL, or it has been"
+                                    + " invalidated.");
+        }
+        if (Long.compareUnsigned(lsn, slot.lsn()) < 0) {
+            throw new SqlException(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "cannot advance replication slot to %s, minimum is %s"
+                            .formatted(ChangeReader.shown(lsn), ChangeReader.shown(slot.lsn())));
+        }
+    }
+
+    @Override
+    public void drop(String name) {
+        change((transaction, view) -> {
+            transaction.delete(find(view, name).key());
+            return name;
+        });
+    }
+
+    /// Gives up those that are too far behind, or were not advanced for too long, and answers their
+    /// names. For the node that leads.
+    ///
+    /// @param bytes negative for no limit
+    /// @param idleMillis 0 for none
+    public List<String> limit(long bytes, long idleMillis) {
+        try (var view = database.open()) {
+            if (beyond(view, bytes, idleMillis).isEmpty()) {
+                return List.of();
+            }
+        }
+        return change((transaction, view) -> {
+            var found = beyond(view, bytes, idleMillis);
+            found.forEach(slot -> transaction.put(slot.key(), slot.givenUp().value()));
+            return found.stream().map(StoredSlot::name).toList();
+        });
+    }
+
+    /// Also those whose history had to go for want of space.
+    private static List<StoredSlot> beyond(ReadView view, long bytes, long idleMillis) {
+        long lsn = view.position().lsn();
+        long now = System.currentTimeMillis();
+        return StoredSlot.all(view).stream()
+                .filter(slot -> slot.revision() != 0)
+                .filter(slot ->
+                        !slot.isKept(view)
+                                || (bytes >= 0 && lsn - slot.lsn() > bytes)
+                                || (idleMillis > 0 && now - slot.usedMillis() > idleMillis))
+                .toList();
+    }
+
+    /// In a transaction of its own, one after the other, with the newest state.
+    private <T> T change(BiFunction<Transaction, ReadView, T> work) {
+        var transaction = database.begin(Transaction.Isolation.READ_COMMITTED, false, LOCK_MILLIS);
+        T answer;
+        try {
+            transaction.beginStatement(true);
+            transaction.lock(StoredSlot.FROM, Transaction.Strength.UPDATE, Transaction.Wait.BLOCK);
+            transaction.expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
+            try (var view = database.open()) {
+                answer = work.apply(transaction, view);
+            }
+        } catch (RuntimeException e) {
+            database.rollback(transaction);
+            throw e;
+        }
+        database.commit(transaction);
+        return answer;
+    }
+}

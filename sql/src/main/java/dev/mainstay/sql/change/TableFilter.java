@@ -1,0 +1,118 @@
+package dev.mainstay.sql.change;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.analyze.RegTypeNames;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.row.EtcdRows;
+import dev.mainstay.sql.type.Oids;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Of which tables a reader gets the changes: those of the names that it gave, whichever table has
+/// such a name at a commit, or all that it may read. One thread.
+final class TableFilter {
+
+    /// A table as it is called at some time.
+    record Name(String schema, String table) {
+
+        static Name of(Relation table, CatalogView catalog) {
+            var schema = catalog.namespace(table.namespace());
+            return new Name(schema == null ? "" : schema.name(), table.name());
+        }
+    }
+
+    private final CatalogView present;
+    private final int user;
+    private final @Nullable Set<Name> names;
+    private final Map<Integer, Boolean> readable = new HashMap<>();
+
+    /// @param past the catalog where the reader begins: a table may have been dropped since
+    TableFilter(Env env, CatalogView past, @Nullable List<String> tables) {
+        present = env.catalog();
+        user = env.session().backend().currentRole();
+        Set<Name> given = null;
+        if (tables != null) {
+            given = new HashSet<>();
+            for (var table : tables) {
+                given.add(name(table, past));
+            }
+        }
+        names = given;
+    }
+
+    private Name name(String text, CatalogView past) {
+        var catalog = present;
+        Relation table;
+        try {
+            table = find(text, catalog);
+        } catch (SqlException e) {
+            catalog = past;
+            try {
+                table = find(text, catalog);
+            } catch (SqlException alsoThen) {
+                throw e;
+            }
+        }
+        if (table == null || !isFollowed(table)) {
+            throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE, "\"" + text + "\" cannot be followed")
+                    .withHint(
+                            "Changes are kept of tables, but not of temporary ones. Those of ha.kv"
+                                    + " are watched through the etcd API.");
+        }
+        if (!mayRead(table, catalog)) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for table " + table.name());
+        }
+        return Name.of(table, catalog);
+    }
+
+    /// Null for an index.
+    private static @Nullable Relation find(String text, CatalogView catalog) {
+        return catalog.relation((int) new RegTypeNames(catalog).oid(Oids.REGCLASS, text));
+    }
+
+    /// Whether it is a table that others can see too, and not one of the catalog.
+    private static boolean isFollowed(Relation table) {
+        return table.kind() == RelationKind.TABLE
+                && table.session() == 0
+                && Integer.compareUnsigned(table.oid(), CatalogKeys.FIRST_OID) >= 0
+                && table.storage() != EtcdRows.STORAGE;
+    }
+
+    boolean has(Relation table, CatalogView then) {
+        return isFollowed(table)
+                && (names == null || names.contains(Name.of(table, then)))
+                && readable.computeIfAbsent(table.oid(), _ -> mayRead(table, then));
+    }
+
+    /// By the rights of today, and those of its time for a table that is gone.
+    private boolean mayRead(Relation table, CatalogView then) {
+        var role = present.role(user);
+        if (role == null || role.isSuperuser()) {
+            return role != null;
+        }
+        var today = present.relation(table.oid());
+        var catalog = today == null ? then : present;
+        var schema = catalog.namespace(table.namespace());
+        return new RolePrivileges(catalog, role)
+                        .has(
+                                RolePrivileges.table(today == null ? table : today, 0),
+                                AclPrivilege.SELECT,
+                                false)
+                && schema != null
+                && AccessControl.mayUse(catalog, user, schema);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.mainstay.sql.copy;
+
+import java.util.Arrays;
+
+/// A source whose beginning is read before the rest, to learn whether there is much.
+public final class PrefetchedSource implements CopySource {
+
+    private final CopySource source;
+    private byte[] ahead = new byte[64 << 10];
+    private int end;
+    private int next;
+    private boolean isOver;
+
+    public PrefetchedSource(CopySource source) {
+        this.source = source;
+    }
+
+    /// Whether there are more than so many bytes.
+    public boolean isLongerThan(int bytes) {
+        while (!isOver && end <= bytes) {
+            if (end == ahead.length) {
+                ahead = Arrays.copyOf(ahead, ahead.length * 2);
+            }
+            int count = source.read(ahead, end, ahead.length - end);
+            isOver = count < 0;
+            end += Math.max(0, count);
+        }
+        return end > bytes;
+    }
+
+    @Override
+    public int read(byte[] into, int from, int length) {
+        if (next < end) {
+            int given = Math.min(length, end - next);
+            System.arraycopy(ahead, next, into, from, given);
+            next += given;
+            if (next == end) {
+                ahead = new byte[0];
+                next = 0;
+                end = 0;
+            }
+            return given;
+        }
+        return isOver ? -1 : source.read(into, from, length);
+    }
+}

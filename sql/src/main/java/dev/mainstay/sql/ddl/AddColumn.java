@@ -1,0 +1,177 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.ast.TableElement.ForeignKey;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Formats;
+import java.util.List;
+
+/// ADD COLUMN. Rows that are there stay as they are where one value does for all of them.
+final class AddColumn {
+
+    private final AlterTableState table;
+    private final DdlStatement ddl;
+
+    AddColumn(AlterTableState table) {
+        this.table = table;
+        this.ddl = table.ddl;
+    }
+
+    void run(AlterTableCmd.AddColumn action) {
+        var definition = action.def();
+        var name = definition.colname();
+        if (table.draft.column(name) != null) {
+            var message =
+                    "column \"%s\" of relation \"%s\" already exists"
+                            .formatted(name, table.draft.name);
+            if (!action.missingOk()) {
+                throw new SqlException(SqlState.DUPLICATE_COLUMN, message);
+            }
+            ddl.notice(SqlState.DUPLICATE_COLUMN, message + ", skipping");
+            return;
+        }
+        var columns = new ColumnDdl(ddl, table.naming);
+        columns.add(table.draft, definition);
+        new RowTypeUsers(ddl, table.draft.rowType).check(table.draft);
+        AlterTableState.unplaced(() -> columns.finish(table.draft, definition));
+        table.store(columns.sequences);
+        if (table.draft.storage != 0) {
+            fill(table.column(name), columns);
+        }
+        for (var constraint : definition.constraints()) {
+            switch (constraint.contype()) {
+                case CHECK, PRIMARY, UNIQUE, EXCLUSION, FOREIGN ->
+                        table.queue.add(
+                                new AlterTableCmd.AddConstraint(withColumn(constraint, name)));
+                case NULL, NOTNULL, DEFAULT, IDENTITY, GENERATED -> {}
+            }
+        }
+    }
+
+    private void fill(Column column, ColumnDdl columns) {
+        var text = column.defaultText();
+        if (column.identity() != IdentityKind.NONE) {
+            int sequence = columns.sequences.getFirst().oid();
+            table.values.put(column.number(), new Expr.NextValue(sequence, column.type()));
+            table.isRebuilt = true;
+            return;
+        }
+        if (text == null) {
+            var domain = ddl.view().userType(column.type());
+            if (domain != null && hasSay(domain)) {
+                table.isRebuilt = true;
+                table.values.put(column.number(), value(domain));
+            } else {
+                fillWithNull(column);
+            }
+            return;
+        }
+        if (column.isGenerated()) {
+            table.isRebuilt = true;
+            return;
+        }
+        var value =
+                new Analyzer(ddl.analyzer())
+                        .readExpression(
+                                text,
+                                null,
+                                DdlExpressionKind.DEFAULT,
+                                column.type(),
+                                column.typmod());
+        if (new StoredSqlWriter.Stored(text, value, ddl.view()).isVolatile()) {
+            table.values.put(column.number(), value);
+            table.isRebuilt = true;
+            return;
+        }
+        var constant = ddl.rewrite().evaluate(ddl.work(), value);
+        var type = ddl.view().type(column.type());
+        if (constant == null || type == null) {
+            fillWithNull(column);
+            return;
+        }
+        MissingValues.claimLabels(ddl, column);
+        table.constants.put(column.number(), value);
+        table.draft.change(
+                column,
+                changed -> {
+                    changed.missing = type.codec().format(constant, Formats.DEFAULT);
+                    return changed;
+                });
+    }
+
+    private void fillWithNull(Column column) {
+        if (column.isNotNull()) {
+            // Fails unless the table is empty.
+            table.isRebuilt = true;
+            table.values.put(
+                    column.number(), new Expr.Const(column.type(), column.typmod(), null, 0));
+        }
+    }
+
+    private boolean hasSay(UserType type) {
+        return type.kind() == TypeKind.DOMAIN
+                && (type.isNotNull()
+                        || type.defaultText() != null
+                        || !type.checks().isEmpty()
+                        || ddl.view().userType(type.base()) != null);
+    }
+
+    /// What a domain gives to rows that are there: its default or NULL, if it allows that.
+    private Expr value(UserType domain) {
+        var text = domain.defaultText();
+        var value =
+                text == null
+                        ? new Expr.Const(domain.base(), domain.baseTypmod(), null, 0)
+                        : new Analyzer(ddl.analyzer())
+                                .readExpression(
+                                        text,
+                                        null,
+                                        DdlExpressionKind.DEFAULT,
+                                        domain.base(),
+                                        domain.baseTypmod());
+        return new Expr.CoerceToDomain(value, domain.oid(), -1, Expr.Form.IMPLICIT_CAST, 0);
+    }
+
+    /// A column's own constraint, as the table would have it.
+    private static Constraint withColumn(Constraint constraint, String column) {
+        var key = constraint.fk();
+        var names = List.of(column);
+        var reference =
+                key == null
+                        ? null
+                        : new ForeignKey(
+                                key.pktable(),
+                                names,
+                                key.pkAttrs(),
+                                key.matchtype(),
+                                key.updAction(),
+                                key.delAction(),
+                                key.delSetCols());
+        return new Constraint(
+                constraint.contype(),
+                constraint.conname(),
+                constraint.rawExpr(),
+                constraint.generatedWhen(),
+                names,
+                constraint.including(),
+                constraint.exclusions(),
+                constraint.options(),
+                constraint.indexname(),
+                constraint.indexspace(),
+                constraint.accessMethod(),
+                constraint.whereClause(),
+                constraint.nullsNotDistinct(),
+                reference,
+                constraint.attributes(),
+                constraint.location());
+    }
+}

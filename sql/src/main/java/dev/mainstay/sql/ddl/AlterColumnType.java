@@ -1,0 +1,282 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.deparse.SqlQuoting;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.TypeNames;
+import java.util.ArrayList;
+import java.util.List;
+
+/// ALTER COLUMN … TYPE: the column, all that is computed from it, and its values.
+final class AlterColumnType {
+
+    private final AlterTableState table;
+    private final DdlStatement ddl;
+
+    AlterColumnType(AlterTableState table) {
+        this.table = table;
+        this.ddl = table.ddl;
+    }
+
+    void run(AlterTableCmd.AlterColumnType action) {
+        var column = table.column(action.name());
+        new RowTypeUsers(ddl, table.draft.rowType).check(table.draft);
+        var written = action.def().typeName();
+        if (written == null) {
+            throw new IllegalStateException("TYPE without a type");
+        }
+        if (column.isGenerated() && action.def().rawDefault() != null) {
+            throw new SqlException(
+                            SqlState.INVALID_COLUMN_DEFINITION,
+                            "cannot specify USING when altering type of generated column")
+                    .withDetail("Column \"%s\" is a generated column.".formatted(column.name()));
+        }
+        var changed = new ColumnDraft(column);
+        var collation = action.def().collClause();
+        var columns = new ColumnDdl(ddl, table.naming);
+        AlterTableState.unplaced(() -> columns.setType(table.draft, changed, written, collation));
+        var former = table.before.column(action.name());
+        if (former != null && former.identity() != IdentityKind.NONE) {
+            SequenceOptions.checkType(changed.type, true);
+        }
+        if (column.identity() != IdentityKind.NONE) {
+            new SequenceDdl(ddl).setType(column, table.draft.oid, changed.type);
+        }
+        // All actions see the rows as they were before the statement.
+        var value = value(column, changed, action.def().rawDefault(), table.before);
+        checkUnused(column);
+        changeDefault(column, changed);
+        changed.missing = null;
+        table.draft.columns.set(column.number() - 1, changed.build());
+        if (!isSameForm(column, changed, value)) {
+            table.values.put(column.number(), value);
+            table.isRebuilt = true;
+        } else {
+            changed.missing = column.missing();
+            table.draft.columns.set(column.number() - 1, changed.build());
+        }
+        new ForeignKeyDdl(ddl, table.naming).checkTypes(table.draft.build());
+        if (table.draft.storage != 0) {
+            AlterTableState.unplaced(() -> rebuildTexts(column.number()));
+        }
+    }
+
+    private void checkUnused(Column column) {
+        var node = ObjectDependencies.relation(table.draft.oid, column.number());
+        for (var edge : ObjectDependencies.of(ddl.view())) {
+            if (!edge.on().equals(node)) {
+                continue;
+            }
+            var dependent = edge.dependent();
+            if (dependent.catalog() == ObjectDependencies.CLASS_RULE) {
+                throw new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "cannot alter type of a column used by a view or rule")
+                        .withDetail(
+                                "%s depends on column \"%s\""
+                                        .formatted(
+                                                new ObjectDescriptions(ddl.view()).of(dependent),
+                                                column.name()));
+            }
+        }
+        for (var other : table.draft.columns) {
+            boolean uses =
+                    other.isGenerated()
+                            && table.draft.references.stream()
+                                    .anyMatch(r ->
+                                            r.dependent() == other.number()
+                                                    && r.catalog() == BuiltInObjects.CLASS_RELATION
+                                                    && r.object() == table.draft.oid
+                                                    && r.column() == column.number());
+            if (uses) {
+                throw new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "cannot alter type of a column used by a generated column")
+                        .withDetail(
+                                "Column \"%s\" is used by generated column \"%s\"."
+                                        .formatted(column.name(), other.name()));
+            }
+        }
+    }
+
+    /// What a row's value becomes.
+    private Expr value(
+            Column column,
+            ColumnDraft changed,
+            @org.jspecify.annotations.Nullable Expression using,
+            Relation old) {
+        var source =
+                using == null ? new Expression.ColumnRef(List.of(column.name()), false, -1) : using;
+        try {
+            return new Analyzer(ddl.analyzer())
+                    .analyzeExpression(
+                            source, old, DdlExpressionKind.TRANSFORM, changed.type, changed.typmod);
+        } catch (SqlException e) {
+            if (e.state() != SqlState.CANNOT_COERCE) {
+                throw e;
+            }
+            var type = ddl.view().type(changed.type);
+            var name = type == null ? "???" : TypeNames.format(type, changed.typmod);
+            if (using != null) {
+                throw new SqlException(
+                                SqlState.DATATYPE_MISMATCH,
+                                ("result of USING clause for column \"%s\" cannot be cast"
+                                                + " automatically to type %s")
+                                        .formatted(column.name(), typeName(changed.type)))
+                        .withHint("You might need to add an explicit cast.");
+            }
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "column \"%s\" cannot be cast automatically to type %s"
+                                    .formatted(column.name(), typeName(changed.type)))
+                    .withHint(
+                            "You might need to specify \"USING %s::%s\"."
+                                    .formatted(SqlQuoting.quote(column.name()), name));
+        }
+    }
+
+    private String typeName(int oid) {
+        return new StoredSqlWriter(ddl).typeName(oid);
+    }
+
+    private void changeDefault(Column column, ColumnDraft changed) {
+        var text = column.defaultText();
+        if (text == null || column.isGenerated()) {
+            return;
+        }
+        try {
+            var value =
+                    new Analyzer(ddl.analyzer())
+                            .reread(
+                                    text,
+                                    null,
+                                    DdlExpressionKind.DEFAULT,
+                                    changed.type,
+                                    changed.typmod);
+            changed.defaultText = Deparser.forStorage(ddl.view()).expression(value, null);
+        } catch (SqlException e) {
+            throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH,
+                    "default for column \"%s\" cannot be cast automatically to type %s"
+                            .formatted(column.name(), typeName(changed.type)));
+        }
+    }
+
+    /// Whether stored values serve as they are: strings that may not get shorter.
+    private static boolean isSameForm(Column column, ColumnDraft changed, Expr value) {
+        boolean areStrings = isString(column.type()) && isString(changed.type);
+        boolean isWider =
+                changed.typmod < 0 || (column.typmod() >= 0 && column.typmod() <= changed.typmod);
+        return areStrings && isWider && isOwnValue(value, column);
+    }
+
+    private static boolean isOwnValue(Expr value, Column column) {
+        return switch (value) {
+            case Expr.Var variable -> variable.attribute() == column.number();
+            case Expr.Relabel relabel -> isOwnValue(relabel.argument(), column);
+            case Expr.FunctionCall call when call.form() == Expr.Form.IMPLICIT_CAST ->
+                    isOwnValue(call.arguments().getFirst(), column);
+            default -> false;
+        };
+    }
+
+    private static boolean isString(int type) {
+        return type == Oids.TEXT || type == Oids.VARCHAR;
+    }
+
+    /// Indexes and checks over the column are made again for its new type.
+    private void rebuildTexts(int column) {
+        var relation = table.draft.build();
+        var texts = new StoredSqlWriter(ddl);
+        table.draft.constraints.replaceAll(constraint -> {
+            var check = constraint.expression();
+            if (check == null || !constraint.columns().contains(column)) {
+                return constraint;
+            }
+            var again = texts.again(check, relation, DdlExpressionKind.CHECK);
+            var worded = ConstraintDraft.worded(constraint, reworded(again, relation));
+            table.check(worded);
+            return worded;
+        });
+        table.draft.indexes.replaceAll(index -> again(index, column, relation));
+    }
+
+    private String reworded(StoredSqlWriter.Stored text, Relation relation) {
+        return Deparser.forStorage(ddl.view()).expression(text.expression(), relation);
+    }
+
+    /// A class that was chosen, such as `text_pattern_ops`, stays and must accept the new type.
+    private int operatorClass(Part part, int type) {
+        if (type == part.type()) {
+            return part.operatorClass();
+        }
+        return part.operatorClass() == OperatorClasses.of(part.type(), ddl.view())
+                ? OperatorClasses.of(type, ddl.view())
+                : OperatorClasses.checked(part.operatorClass(), type, ddl.view());
+    }
+
+    private Index again(Index index, int column, Relation relation) {
+        var parts = new ArrayList<Part>();
+        for (var part : index.parts()) {
+            var expression = part.expression();
+            if (part.column() == column) {
+                var now = relation.column(column);
+                parts.add(
+                        new Part(
+                                column,
+                                null,
+                                now.type(),
+                                part.isDescending(),
+                                part.areNullsFirst(),
+                                operatorClass(part, now.type()),
+                                now.collation(),
+                                part.keyVersion()));
+            } else if (expression != null) {
+                var key =
+                        new StoredSqlWriter(ddl)
+                                .again(expression, relation, DdlExpressionKind.INDEX);
+                CreateIndex.requireImmutable(key, "index expression");
+                int type = key.expression().type();
+                parts.add(
+                        new Part(
+                                0,
+                                reworded(key, relation),
+                                type,
+                                part.isDescending(),
+                                part.areNullsFirst(),
+                                operatorClass(part, type),
+                                part.collation(),
+                                part.keyVersion()));
+            } else {
+                parts.add(part);
+            }
+        }
+        var predicate = index.predicate();
+        if (predicate != null) {
+            var condition =
+                    new StoredSqlWriter(ddl)
+                            .again(predicate, relation, DdlExpressionKind.INDEX_PREDICATE);
+            CreateIndex.requireImmutable(condition, "index predicate");
+            predicate = reworded(condition, relation);
+        }
+        var changed = new IndexDraft(index);
+        changed.parts = parts;
+        changed.predicate = predicate;
+        return changed.build();
+    }
+}

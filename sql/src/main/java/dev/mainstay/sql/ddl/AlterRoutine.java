@@ -1,0 +1,73 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
+import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
+/// A function under another name, in another schema, or with another owner.
+final class AlterRoutine {
+
+    private final DdlStatement ddl;
+
+    AlterRoutine(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    void rename(ObjectType type, ObjectWithArgs object, String name) {
+        var routine = own(type, object);
+        ddl.permissions().checkCreate(routine.namespace());
+        var draft = new RoutineDraft(routine);
+        draft.name = name;
+        put(draft);
+    }
+
+    void move(ObjectType type, ObjectWithArgs object, int namespace) {
+        var routine = own(type, object);
+        ddl.permissions().checkCreate(namespace);
+        if (routine.namespace() != namespace) {
+            var draft = new RoutineDraft(routine);
+            draft.namespace = namespace;
+            put(draft);
+        }
+    }
+
+    void give(ObjectType type, ObjectWithArgs object, int owner) {
+        var routine = own(type, object);
+        ddl.permissions().checkNewOwner(owner, routine.namespace());
+        give(routine, owner);
+    }
+
+    void give(Routine routine, int owner) {
+        var draft = new RoutineDraft(routine);
+        draft.owner = owner;
+        ddl.put(draft.build());
+    }
+
+    private Routine own(ObjectType type, ObjectWithArgs object) {
+        var routine = new RoutineNames(ddl).get(type, object);
+        ddl.permissions().checkOwner(routine);
+        return routine;
+    }
+
+    /// Texts that name it are written anew.
+    private void put(RoutineDraft draft) {
+        var moved = draft.build();
+        for (var other : ddl.view().routines(moved.name())) {
+            if (other.namespace() == moved.namespace()
+                    && other.inputTypes().equals(moved.inputTypes())) {
+                var schema = ddl.view().namespace(moved.namespace());
+                throw new SqlException(
+                        SqlState.DUPLICATE_FUNCTION,
+                        "function %s already exists in schema \"%s\""
+                                .formatted(
+                                        new RoutineNames(ddl).signature(moved),
+                                        schema == null ? "" : schema.name()));
+            }
+        }
+        var texts = new StoredSqlRewrite(ddl, 0);
+        ddl.put(moved);
+        texts.finish();
+    }
+}

@@ -1,0 +1,329 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.system.ObjectDependencies;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/// A relation in the hands of ALTER TABLE: its draft, and what must be done to its rows at the end.
+final class AlterTableState {
+
+    final DdlStatement ddl;
+    final GeneratedNames naming;
+
+    final AlterTablePasses queue = new AlterTablePasses();
+
+    /// The descriptor by which rows are stored at present.
+    Relation before;
+
+    RelationDraft draft;
+
+    /// What columns become, from the old row; see [TableRewrite#rewrite].
+    final Map<Integer, Expr> values = new HashMap<>();
+
+    /// The values that old rows have in new columns, which need no storing unless the rows are
+    /// written anyway.
+    final Map<Integer, Expr> constants = new HashMap<>();
+
+    /// Whether rows must be written anew.
+    boolean isRebuilt;
+
+    final List<Index> newIndexes = new ArrayList<>();
+    final List<Relation.Constraint> unchecked = new ArrayList<>();
+    final List<Integer> notNull = new ArrayList<>();
+
+    AlterTableState(DdlStatement ddl, Relation relation) {
+        this.ddl = ddl;
+        this.naming = new GeneratedNames(ddl);
+        this.before = relation;
+        this.draft = new RelationDraft(relation);
+    }
+
+    /// 42703 if there is no such column.
+    Column column(String name) {
+        var column = draft.column(name);
+        if (column == null) {
+            ColumnDdl.checkNotSystem("alter", name);
+            throw DdlErrors.noColumn(name, draft.name);
+        }
+        return column;
+    }
+
+    void run() {
+        queue.forEach(this::apply);
+        finish();
+    }
+
+    private void apply(AlterTableCmd action) {
+        switch (action) {
+            case AlterTableCmd.AddColumn add -> new AddColumn(this).run(add);
+            case AlterTableCmd.AlterColumnType type -> new AlterColumnType(this).run(type);
+            case AlterTableCmd.DropColumn drop -> dropColumn(drop);
+            case AlterTableCmd.AddConstraint(var constraint) -> unplaced(() -> add(constraint));
+            case AlterTableCmd.DropConstraint drop -> dropConstraint(drop);
+            case AlterTableCmd.ValidateConstraint(var name) -> validate(name);
+            case AlterTableCmd.AlterConstraint alter -> alter(alter);
+            case AlterTableCmd.SetNotNull(var name) -> setNotNull(column(name));
+            case AlterTableCmd.DropNotNull(var name) -> dropNotNull(column(name));
+            case AlterTableCmd.ColumnDefault _,
+                    AlterTableCmd.DropExpression _,
+                    AlterTableCmd.SetStatistics _,
+                    AlterTableCmd.ColumnOptions _,
+                    AlterTableCmd.SetStorage _,
+                    AlterTableCmd.SetCompression _,
+                    AlterTableCmd.AddIdentity _,
+                    AlterTableCmd.SetIdentity _,
+                    AlterTableCmd.DropIdentity _ ->
+                    new ColumnActions(this).apply(action);
+            case AlterTableCmd.ChangeOwner(var role) -> {
+                store();
+                ddl.permissions().checkNewOwner(ddl.role(role), draft.namespace);
+                new OwnershipDdl(ddl).change(draft.build(), ddl.role(role));
+                reload();
+            }
+            case AlterTableCmd.RelOptions(var options, var isReset) ->
+                    draft.options =
+                            StorageParameters.ofRelation(draft.kind)
+                                    .change(draft.options, options, isReset);
+            case AlterTableCmd.SetLogged(var isLogged) -> draft.isUnlogged = !isLogged;
+            case AlterTableCmd.DropOids _ -> {}
+            case AlterTableCmd.SwitchTrigger(var what, var name) ->
+                    TriggerDdl.turn(draft, what, name);
+            default -> new InapplicableActions().apply(action);
+        }
+    }
+
+    /// Errors in what is done here have no position, as clients know it.
+    static void unplaced(Runnable action) {
+        try {
+            action.run();
+        } catch (SqlException e) {
+            throw e.withoutPosition();
+        }
+    }
+
+    /// Lets other parts of DDL see the changes so far.
+    private void store() {
+        ddl.put(draft.build());
+    }
+
+    /// Stores the sequences that new columns own, after the columns.
+    void store(List<Relation> sequences) {
+        if (!sequences.isEmpty()) {
+            store();
+            sequences.forEach(ddl::put);
+        }
+    }
+
+    /// Goes on from what they have made of it.
+    private void reload() {
+        var now = ddl.view().relation(draft.oid);
+        if (now == null) {
+            throw new IllegalStateException(draft.name + " is gone");
+        }
+        draft = new RelationDraft(now);
+        if (now.storage() != before.storage()) {
+            before = now;
+        }
+    }
+
+    private void dropColumn(AlterTableCmd.DropColumn action) {
+        var column = draft.column(action.name());
+        if (column == null) {
+            ColumnDdl.checkNotSystem("drop", action.name());
+            var error = DdlErrors.noColumn(action.name(), draft.name);
+            if (!action.missingOk()) {
+                throw error;
+            }
+            ddl.notice(error.getMessage() + ", skipping");
+            return;
+        }
+        new RowTypeUsers(ddl, draft.rowType).check(draft);
+        drop(ObjectDependencies.relation(draft.oid, column.number()), action.behavior());
+    }
+
+    void drop(ObjectAddress node, DropBehavior behavior) {
+        store();
+        new ObjectRemoval(ddl).drop(List.of(node), behavior);
+        reload();
+    }
+
+    private void dropConstraint(AlterTableCmd.DropConstraint action) {
+        for (var constraint : draft.constraints) {
+            if (constraint.name().equals(action.name())) {
+                drop(
+                        new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0),
+                        action.behavior());
+                return;
+            }
+        }
+        var error = noConstraint(action.name());
+        if (!action.missingOk()) {
+            throw error;
+        }
+        ddl.notice(error.getMessage() + ", skipping");
+    }
+
+    private SqlException noConstraint(String name) {
+        return new SqlException(
+                SqlState.UNDEFINED_OBJECT,
+                "constraint \"%s\" of relation \"%s\" does not exist".formatted(name, draft.name));
+    }
+
+    private void add(Constraint constraint) {
+        switch (constraint.contype()) {
+            case PRIMARY, UNIQUE -> {
+                if (constraint.indexname() != null) {
+                    new KeyFromIndex(this).run(constraint);
+                    return;
+                }
+                key(constraint);
+            }
+            case CHECK -> check(new CheckConstraintDdl(ddl, naming).add(draft, constraint));
+            case FOREIGN -> {
+                var key = constraint.fk();
+                check(
+                        new ForeignKeyDdl(ddl, naming)
+                                .add(draft, constraint, key == null ? List.of() : key.fkAttrs()));
+            }
+            case EXCLUSION -> throw SqlException.unsupported("EXCLUDE");
+            default -> throw new IllegalArgumentException(constraint.contype().toString());
+        }
+    }
+
+    private void key(Constraint constraint) {
+        var nullable = new ArrayList<Integer>();
+        for (var name : constraint.keys()) {
+            var column = draft.column(name);
+            if (column != null && !column.isNotNull()) {
+                nullable.add(column.number());
+            }
+        }
+        var index = new KeyConstraintDdl(ddl, naming).addLater(draft, constraint);
+        notNull.addAll(index.isPrimary() ? nullable : List.of());
+        if (index.holdsRows()) {
+            isRebuilt = true;
+        } else {
+            newIndexes.add(index);
+        }
+    }
+
+    void check(Relation.Constraint constraint) {
+        if (constraint.isValidated()) {
+            unchecked.add(constraint);
+        }
+    }
+
+    private void validate(String name) {
+        for (int i = 0; i < draft.constraints.size(); i++) {
+            var constraint = draft.constraints.get(i);
+            if (constraint.name().equals(name)) {
+                if (constraint.kind() != ConstraintKind.FOREIGN_KEY
+                        && constraint.kind() != ConstraintKind.CHECK) {
+                    throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            ("constraint \"%s\" of relation \"%s\" is not a foreign key or check"
+                                            + " constraint")
+                                    .formatted(name, draft.name));
+                }
+                if (!constraint.isValidated()) {
+                    var changed = new ConstraintDraft(constraint);
+                    changed.isValidated = true;
+                    var valid = changed.build();
+                    draft.constraints.set(i, valid);
+                    unchecked.add(valid);
+                }
+                return;
+            }
+        }
+        throw noConstraint(name);
+    }
+
+    private void alter(AlterTableCmd.AlterConstraint action) {
+        for (int i = 0; i < draft.constraints.size(); i++) {
+            var constraint = draft.constraints.get(i);
+            if (constraint.name().equals(action.name())) {
+                if (constraint.kind() != ConstraintKind.FOREIGN_KEY) {
+                    throw new SqlException(
+                            SqlState.WRONG_OBJECT_TYPE,
+                            "constraint \"%s\" of relation \"%s\" is not a foreign key constraint"
+                                    .formatted(action.name(), draft.name));
+                }
+                var changed = new ConstraintDraft(constraint);
+                changed.isDeferrable = action.attributes().deferrable();
+                changed.isDeferred = action.attributes().initdeferred();
+                draft.constraints.set(i, changed.build());
+                return;
+            }
+        }
+        throw noConstraint(action.name());
+    }
+
+    void setNotNull(Column column) {
+        if (!column.isNotNull()) {
+            draft.change(column, changed -> changed.withNotNull(true));
+            notNull.add(column.number());
+        }
+    }
+
+    private void dropNotNull(Column column) {
+        if (column.identity() != IdentityKind.NONE) {
+            throw DdlErrors.syntax(
+                    "column \"%s\" of relation \"%s\" is an identity column"
+                            .formatted(column.name(), draft.name));
+        }
+        var primary = draft.primary();
+        if (primary != null
+                && primary.parts().stream().anyMatch(part -> part.column() == column.number())) {
+            throw DdlErrors.invalidTable("column \"" + column.name() + "\" is in a primary key");
+        }
+        draft.change(column, changed -> changed.withNotNull(false));
+    }
+
+    /// Stores the descriptor and does what the rows need, all of it in one pass if they are written
+    /// anyway.
+    private void finish() {
+        var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
+        var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed);
+        Relation after;
+        if (isRebuilt && before.storage() != 0) {
+            constants.forEach(values::putIfAbsent);
+            after = new TableRebuild(ddl).run(before, draft, values);
+        } else {
+            after = draft.build();
+            ddl.put(after);
+            checkNotNull(after);
+            for (var index : newIndexes) {
+                ddl.rewrite().fill(ddl.work(), after, index);
+            }
+        }
+        for (var constraint : unchecked) {
+            ddl.rewrite().check(ddl.work(), after, constraint);
+        }
+        for (var key : keys) {
+            var child = key.child() == after.oid() ? after : ddl.view().relation(key.child());
+            ddl.rewrite().check(ddl.work(), Objects.requireNonNull(child), key.constraint());
+        }
+    }
+
+    private void checkNotNull(Relation table) {
+        if (!notNull.isEmpty() && before.storage() != 0) {
+            ddl.rewrite().checkNotNull(ddl.work(), table, notNull);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.ConstraintKind;
+import java.util.List;
+
+/// CHECK constraints of tables.
+final class CheckConstraintDdl {
+
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
+
+    CheckConstraintDdl(DdlStatement ddl, GeneratedNames naming) {
+        this.ddl = ddl;
+        this.naming = naming;
+    }
+
+    Relation.Constraint add(RelationDraft table, Constraint constraint) {
+        var written = constraint.rawExpr();
+        if (written == null) {
+            throw new IllegalStateException("CHECK without an expression");
+        }
+        var condition =
+                new StoredSqlWriter(ddl).condition(written, table.build(), DdlExpressionKind.CHECK);
+        var columns = condition.columns();
+        var draft =
+                new ConstraintDraft(
+                        ddl.newOid(), name(table, constraint, columns), ConstraintKind.CHECK);
+        draft.columns = columns;
+        draft.expression = condition.text();
+        draft.isValidated = !constraint.attributes().skipValidation();
+        draft.isNoInherit = constraint.attributes().isNoInherit();
+        var added = draft.build();
+        table.constraints.add(added);
+        table.refer(added.oid(), condition.references(added.oid(), table.oid));
+        return added;
+    }
+
+    private String name(RelationDraft table, Constraint constraint, List<Integer> columns) {
+        var given = constraint.conname();
+        if (given == null) {
+            var column = columns.size() == 1 ? table.columns.get(columns.getFirst() - 1) : null;
+            return naming.constraint(
+                    table.name,
+                    column == null ? null : column.name(),
+                    "check",
+                    table.namespace,
+                    names(table));
+        }
+        for (var other : table.constraints) {
+            if (other.name().equals(given)) {
+                throw new SqlException(
+                        SqlState.DUPLICATE_OBJECT,
+                        other.kind() == ConstraintKind.CHECK
+                                ? "check constraint \"" + given + "\" already exists"
+                                : "constraint \"%s\" for relation \"%s\" already exists"
+                                        .formatted(given, table.name));
+            }
+        }
+        return given;
+    }
+
+    static List<String> names(RelationDraft table) {
+        return table.constraints.stream().map(Relation.Constraint::name).toList();
+    }
+}

@@ -1,0 +1,322 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.Collations;
+import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.Expression.CollateClause;
+import dev.mainstay.sql.ast.ExpressionLocations;
+import dev.mainstay.sql.ast.TableElement.ColumnDef;
+import dev.mainstay.sql.ast.TableElement.ConstrType;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.deparse.SqlQuoting;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.system.TypeStorage;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Makes columns from their definitions: type, collation, NULL, DEFAULT, serial, identity. Keys,
+/// checks and references are left to the table.
+final class ColumnDdl {
+
+    private static final int COLUMNS_MAX = 1_600;
+
+    private static final Map<String, Integer> SERIALS =
+            Map.of(
+                    "smallserial", Oids.INT2,
+                    "serial2", Oids.INT2,
+                    "serial", Oids.INT4,
+                    "serial4", Oids.INT4,
+                    "bigserial", Oids.INT8,
+                    "serial8", Oids.INT8);
+
+    private static final Set<String> SYSTEM =
+            Set.of("ctid", "xmin", "cmin", "xmax", "cmax", "tableoid");
+
+    private final DdlStatement ddl;
+    private final GeneratedNames naming;
+
+    /// Sequences that new columns own. Stored after the table, whose columns they name.
+    final List<Relation> sequences = new ArrayList<>();
+
+    ColumnDdl(DdlStatement ddl, GeneratedNames naming) {
+        this.ddl = ddl;
+        this.naming = naming;
+    }
+
+    /// What a column's constraints say of the column itself.
+    private static final class Said {
+        boolean isNull;
+        boolean isNotNull;
+        @Nullable Constraint value;
+        @Nullable Constraint identity;
+        @Nullable Constraint generated;
+    }
+
+    /// Adds the column; its default is written once all columns are there, by [#finish].
+    void add(RelationDraft table, ColumnDef definition) {
+        var name = definition.colname();
+        checkName(table, name);
+        if (table.columns.size() >= COLUMNS_MAX) {
+            throw new SqlException(
+                    SqlState.TOO_MANY_COLUMNS, "tables can have at most 1600 columns");
+        }
+        var written = definition.typeName();
+        if (written == null) {
+            throw SqlException.unsupported("CREATE TABLE … OF");
+        }
+        var serial = written.names().size() == 1 ? SERIALS.get(written.names().getFirst()) : null;
+        var column = new ColumnDraft(table.columns.size() + 1, name, serial == null ? 0 : serial);
+        if (serial == null) {
+            setType(table, column, written, definition.collClause());
+        } else if (!written.arrayBounds().isEmpty()) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED, "array of serial is not implemented")
+                    .at(written.location() + 1);
+        }
+        var compression = definition.compression();
+        if (compression != null) {
+            column.settings = Map.of("compression", compression);
+        }
+        var said = said(table, definition, serial != null);
+        // Others must not be made from it, whichever comes first.
+        column.isGenerated = said.generated != null;
+        column.isNotNull = said.isNotNull || serial != null || said.identity != null;
+        if (said.isNull && column.isNotNull) {
+            throw conflict("conflicting NULL/NOT NULL declarations", name, table);
+        }
+        if (serial != null) {
+            serial(table, column);
+        } else if (said.identity != null) {
+            identity(table, column, said.identity);
+        }
+        table.columns.add(column.build());
+    }
+
+    private static void checkName(RelationDraft table, String name) {
+        if (table.column(name) != null) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_COLUMN, "column \"" + name + "\" specified more than once");
+        }
+        checkNotSystem(name);
+    }
+
+    static void checkNotSystem(String name) {
+        if (SYSTEM.contains(name)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_COLUMN,
+                    "column name \"" + name + "\" conflicts with a system column name");
+        }
+    }
+
+    static void checkNotSystem(String action, String name) {
+        if (SYSTEM.contains(name)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot " + action + " system column \"" + name + "\"");
+        }
+    }
+
+    static void checkNoIndex(String name) {
+        if (SYSTEM.contains(name)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "index creation on system columns is not supported");
+        }
+    }
+
+    void setType(
+            RelationDraft table,
+            ColumnDraft column,
+            TypeName written,
+            @Nullable CollateClause collation) {
+        var resolved = TypeResolver.resolve(written, ddl.view());
+        column.type = resolved.type();
+        column.typmod = resolved.typmod();
+        column.dimensions = written.arrayBounds().size();
+        new ColumnTypes(ddl, table.rowType).check(column.name, column.type);
+        ddl.permissions().checkUsage(column.type);
+        column.collation = TypeStorage.of(column.type, ddl.view()).collation();
+        if (collation != null) {
+            column.collation =
+                    collation(ddl, column.type, collation.collname(), collation.location() + 1);
+        }
+    }
+
+    /// The collation that COLLATE gives to a column, a domain or an index's key of this type.
+    static int collation(DdlStatement ddl, int type, List<String> name, int location) {
+        int found = Collations.find(name, location);
+        if (TypeStorage.of(type, ddl.view()).collation() == 0) {
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "collations are not supported by type "
+                                    + new StoredSqlWriter(ddl).typeName(type))
+                    .at(location);
+        }
+        return found;
+    }
+
+    private static SqlException conflict(String what, String column, RelationDraft table) {
+        return DdlErrors.syntax(
+                what + " for column \"" + column + "\" of table \"" + table.name + "\"");
+    }
+
+    private static Said said(RelationDraft table, ColumnDef definition, boolean isSerial) {
+        var said = new Said();
+        var name = definition.colname();
+        for (var constraint : definition.constraints()) {
+            int position = constraint.location() + 1;
+            switch (constraint.contype()) {
+                case NULL -> {
+                    if (said.isNotNull) {
+                        throw conflict("conflicting NULL/NOT NULL declarations", name, table)
+                                .at(position);
+                    }
+                    said.isNull = true;
+                }
+                case NOTNULL -> {
+                    if (said.isNull) {
+                        throw conflict("conflicting NULL/NOT NULL declarations", name, table)
+                                .at(position);
+                    }
+                    said.isNotNull = true;
+                }
+                case DEFAULT -> {
+                    if (said.value != null || isSerial) {
+                        throw conflict("multiple default values specified", name, table)
+                                .at(isSerial ? 0 : position);
+                    }
+                    said.value = constraint;
+                }
+                case IDENTITY -> {
+                    if (said.identity != null) {
+                        throw conflict("multiple identity specifications", name, table)
+                                .at(position);
+                    }
+                    said.identity = constraint;
+                }
+                case GENERATED -> {
+                    if (said.generated != null) {
+                        throw conflict("multiple generation clauses specified", name, table)
+                                .at(position);
+                    }
+                    said.generated = constraint;
+                }
+                case CHECK, PRIMARY, UNIQUE, EXCLUSION, FOREIGN -> {}
+            }
+            checkTogether(said, name, table, position, isSerial);
+        }
+        return said;
+    }
+
+    private static void checkTogether(
+            Said said, String name, RelationDraft table, int position, boolean isSerial) {
+        boolean hasDefault = said.value != null || isSerial;
+        if (hasDefault && said.identity != null) {
+            throw conflict("both default and identity specified", name, table).at(position);
+        }
+        if (hasDefault && said.generated != null) {
+            throw conflict("both default and generation expression specified", name, table)
+                    .at(position);
+        }
+        if (said.identity != null && said.generated != null) {
+            throw conflict("both identity and generation expression specified", name, table)
+                    .at(position);
+        }
+    }
+
+    private void serial(RelationDraft table, ColumnDraft column) {
+        var options = new SequenceOptions(ddl, List.of(), false);
+        var sequence =
+                new SequenceDdl(ddl)
+                        .create(table, column.name, column.number, options, column.type, naming);
+        sequences.add(sequence);
+        column.defaultText = "nextval('" + fullName(sequence).replace("'", "''") + "'::regclass)";
+        table.refer(column.number, List.of(SequenceDdl.reference(column.number, sequence)));
+    }
+
+    private String fullName(Relation sequence) {
+        var schema = ddl.view().namespace(sequence.namespace());
+        return SqlQuoting.quote(schema == null ? "" : schema.name(), sequence.name());
+    }
+
+    private void identity(RelationDraft table, ColumnDraft column, Constraint constraint) {
+        SequenceOptions.checkType(column.type, true);
+        var options = new SequenceOptions(ddl, constraint.options(), true);
+        sequences.add(
+                new SequenceDdl(ddl)
+                        .create(table, column.name, column.number, options, column.type, naming));
+        column.identity = constraint.generatedWhen();
+    }
+
+    /// Writes the default or the generation expression of a column that is in the table by now.
+    void finish(RelationDraft table, ColumnDef definition) {
+        for (var constraint : definition.constraints()) {
+            var written = constraint.rawExpr();
+            if (written == null) {
+                continue;
+            }
+            var column = table.column(definition.colname());
+            if (column == null) {
+                throw new IllegalStateException(definition.colname());
+            }
+            if (constraint.contype() == ConstrType.DEFAULT) {
+                setDefault(
+                        table,
+                        column,
+                        new StoredSqlWriter(ddl).value(written, new ColumnDraft(column), null));
+            } else if (constraint.contype() == ConstrType.GENERATED) {
+                generate(table, column, constraint);
+            }
+        }
+    }
+
+    static void setDefault(
+            RelationDraft table, Relation.Column column, StoredSqlWriter.Stored value) {
+        // DEFAULT NULL is no default.
+        boolean isNull =
+                value.expression() instanceof Expr.Const constant && constant.value() == null;
+        table.change(column, draft -> draft.withDefault(isNull ? null : value.text()));
+        table.refer(column.number(), value.references(column.number(), table.oid));
+    }
+
+    private void generate(RelationDraft table, Relation.Column column, Constraint constraint) {
+        var written = constraint.rawExpr();
+        if (written == null || constraint.generatedWhen() != IdentityKind.ALWAYS) {
+            throw DdlErrors.syntax("for a generated column, GENERATED ALWAYS must be specified")
+                    .at(constraint.location() + 1);
+        }
+        // Its columns are looked up in a table where it is itself marked as generated.
+        table.change(
+                column,
+                draft -> {
+                    draft.isGenerated = true;
+                    return draft;
+                });
+        var value = new StoredSqlWriter(ddl).value(written, new ColumnDraft(column), table.build());
+        for (int used : value.columns()) {
+            if (table.columns.get(used - 1).isGenerated()) {
+                throw new SqlException(
+                                SqlState.INVALID_OBJECT_DEFINITION,
+                                "cannot use generated column \"%s\" in column generation expression"
+                                        .formatted(table.columns.get(used - 1).name()))
+                        .withDetail("A generated column cannot reference another generated column.")
+                        .at(ExpressionLocations.start(written) + 1);
+            }
+        }
+        if (!value.isImmutable()) {
+            throw new SqlException(
+                    SqlState.INVALID_OBJECT_DEFINITION, "generation expression is not immutable");
+        }
+        table.change(
+                table.columns.get(column.number() - 1), draft -> draft.withDefault(value.text()));
+        table.refer(column.number(), value.references(column.number(), table.oid));
+    }
+}

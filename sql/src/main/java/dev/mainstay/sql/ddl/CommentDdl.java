@@ -1,0 +1,169 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.ObjectStmt.CommentStmt;
+import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
+import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.system.ObjectDependencies;
+import java.util.List;
+
+/// COMMENT ON.
+final class CommentDdl {
+
+    private final DdlStatement ddl;
+
+    CommentDdl(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    void run(CommentStmt statement) {
+        var node = find(statement.objtype(), statement.object());
+        var text = statement.comment();
+        if (text != null && !text.isEmpty()) {
+            ddl.put(new Comment(node.catalog(), node.object(), node.column(), text));
+            return;
+        }
+        var known = ddl.view().comment(node.catalog(), node.object(), node.column());
+        if (known != null) {
+            ddl.drop(new Comment(node.catalog(), node.object(), node.column(), known));
+        }
+    }
+
+    private ObjectAddress find(ObjectType type, ObjectWithArgs object) {
+        var names = object.names();
+        return switch (type) {
+            case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE ->
+                    new ObjectAddress(BuiltInObjects.CLASS_RELATION, relation(type, names), 0);
+            case COLUMN -> column(names);
+            case TABCONSTRAINT -> constraint(names);
+            case DOMCONSTRAINT -> domainConstraint(object);
+            case TRIGGER -> {
+                var found = get(names.subList(0, names.size() - 1));
+                ddl.permissions().checkOwner(found, "relation");
+                var trigger = TriggerDdl.get(found.relation(), names.getLast());
+                yield new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
+            }
+            case TYPE, DOMAIN -> {
+                var written = object.type();
+                if (written == null) {
+                    throw DdlErrors.noType(String.join(".", names));
+                }
+                int oid = TypeResolver.resolve(written, ddl.view()).type();
+                checkTypeOwner(oid);
+                yield new ObjectAddress(BuiltInObjects.CLASS_TYPE, oid, 0);
+            }
+            case SCHEMA -> {
+                int oid = ddl.namespace(names.getFirst());
+                var namespace = ddl.view().namespace(oid);
+                if (namespace != null) {
+                    ddl.permissions().checkOwner(namespace);
+                }
+                yield new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, oid, 0);
+            }
+            case ROLE -> {
+                int oid = ddl.role(names.getFirst());
+                new RolePermissions(ddl).checkComment(oid);
+                yield new ObjectAddress(BuiltInObjects.CLASS_ROLE, oid, 0);
+            }
+            case FUNCTION, PROCEDURE, ROUTINE -> {
+                var routine = new RoutineNames(ddl).get(type, object);
+                ddl.permissions().checkOwner(routine);
+                yield ObjectDependencies.procedure(routine.oid());
+            }
+            case EXTENSION -> {
+                var extension = new ExtensionDdl(ddl).get(names.getLast());
+                ddl.permissions().checkOwner(extension);
+                yield new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
+            }
+            case DATABASE -> {
+                if (!names.getFirst().equals(BuiltInObjects.DATABASE_NAME)) {
+                    throw new SqlException(
+                            SqlState.INVALID_CATALOG_NAME,
+                            "database \"" + names.getFirst() + "\" does not exist");
+                }
+                ddl.permissions().checkDatabaseOwner();
+                yield new ObjectAddress(BuiltInObjects.CLASS_DATABASE, BuiltInObjects.DATABASE, 0);
+            }
+            default -> throw SqlException.unsupported("COMMENT ON " + type.words());
+        };
+    }
+
+    private void checkTypeOwner(int type) {
+        var user = ddl.view().userType(type);
+        var known = ddl.view().type(type);
+        var relation = known == null ? null : ddl.view().relation(known.relation());
+        int owner = relation == null ? BuiltInObjects.SUPERUSER : relation.owner();
+        ddl.permissions().checkTypeOwner(type, user == null ? owner : user.owner());
+    }
+
+    private DdlStatement.Found get(List<String> names) {
+        var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
+        var found = ddl.find(schema, names.getLast());
+        if (found == null) {
+            if (schema != null) {
+                ddl.namespace(schema);
+            }
+            throw DdlErrors.noRelation(String.join(".", names));
+        }
+        return found;
+    }
+
+    private int relation(ObjectType type, List<String> names) {
+        var found = get(names);
+        RelationKinds.check(found, type);
+        var index = found.index();
+        int oid = index == null ? found.relation().oid() : index.oid();
+        ddl.permissions().checkOwner(found);
+        ddl.checkChangeable(oid, found.name());
+        return oid;
+    }
+
+    private ObjectAddress column(List<String> names) {
+        var found = get(names.subList(0, names.size() - 1));
+        ddl.permissions().checkOwner(found, "relation");
+        var relation = found.relation();
+        ddl.checkChangeable(relation.oid(), relation.name());
+        var column = relation.column(names.getLast());
+        if (column == null) {
+            throw DdlErrors.noColumn(names.getLast(), relation.name());
+        }
+        return new ObjectAddress(BuiltInObjects.CLASS_RELATION, relation.oid(), column.number());
+    }
+
+    private ObjectAddress constraint(List<String> names) {
+        var found = get(names.subList(0, names.size() - 1));
+        ddl.permissions().checkOwner(found, "relation");
+        var relation = found.relation();
+        var constraint = relation.constraint(names.getLast());
+        if (constraint == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_OBJECT,
+                    "constraint \"%s\" for table \"%s\" does not exist"
+                            .formatted(names.getLast(), relation.name()));
+        }
+        return new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0);
+    }
+
+    private ObjectAddress domainConstraint(ObjectWithArgs object) {
+        var written = object.type();
+        var name = object.names().getLast();
+        if (written != null) {
+            var domain = ddl.view().userType(TypeResolver.resolve(written, ddl.view()).type());
+            if (domain != null) {
+                ddl.permissions().checkOwner(domain);
+                for (var check : domain.checks()) {
+                    if (check.name().equals(name)) {
+                        return new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, check.oid(), 0);
+                    }
+                }
+            }
+        }
+        throw new SqlException(
+                SqlState.UNDEFINED_OBJECT, "constraint \"" + name + "\" for domain does not exist");
+    }
+}

@@ -1,0 +1,107 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.ObjectStmt;
+import dev.mainstay.sql.ast.RoleStmt;
+import dev.mainstay.sql.ast.SessionStmt;
+import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.ast.TableStmt;
+import dev.mainstay.sql.error.SqlException;
+
+/// Gives each statement to the class that carries it out. Answers the number of rows, or -1.
+final class DdlDispatcher {
+
+    private final DdlStatement ddl;
+
+    DdlDispatcher(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    long run(Statement statement) {
+        switch (statement) {
+            case TableStmt.CreateTableAsStmt as -> {
+                return new ViewDdl(ddl).create(as);
+            }
+            case TableStmt table -> table(table);
+            case ObjectStmt object -> object(object);
+            case RoleStmt role -> role(role);
+            case SessionStmt.AlterSystemStmt alter -> new AlterSystem(ddl).set(alter.setstmt());
+            case Statement.UnsupportedStmt(String what) -> throw SqlException.unsupported(what);
+            default -> throw new IllegalArgumentException("no DDL: " + statement);
+        }
+        return -1;
+    }
+
+    private void table(TableStmt statement) {
+        switch (statement) {
+            case TableStmt.CreateStmt create -> new CreateTable(ddl).run(create);
+            case TableStmt.CreateTableAsStmt as -> new ViewDdl(ddl).create(as);
+            case TableStmt.AlterTableStmt alter -> new AlterTable(ddl).run(alter);
+            case TableStmt.IndexStmt index -> new CreateIndex(ddl).run(index);
+            case TableStmt.ViewStmt view -> new ViewDdl(ddl).create(view);
+            case TableStmt.CreateSeqStmt sequence -> new SequenceDdl(ddl).create(sequence);
+            case TableStmt.AlterSeqStmt sequence -> new SequenceDdl(ddl).alter(sequence);
+            case TableStmt.TruncateStmt truncate -> new Truncate(ddl).run(truncate);
+            case TableStmt.RefreshMatViewStmt refresh -> new ViewDdl(ddl).refresh(refresh);
+        }
+    }
+
+    private void object(ObjectStmt statement) {
+        switch (statement) {
+            case ObjectStmt.DropStmt drop -> new DropStatements(ddl).run(drop);
+            case ObjectStmt.RenameStmt rename -> new RenameDdl(ddl).run(rename);
+            case ObjectStmt.AlterObjectSchemaStmt alter -> new RenameDdl(ddl).run(alter);
+            case ObjectStmt.AlterOwnerStmt alter -> new OwnershipDdl(ddl).alter(alter);
+            case ObjectStmt.CommentStmt comment -> new CommentDdl(ddl).run(comment);
+            case ObjectStmt.CreateSchemaStmt schema -> new SchemaDdl(ddl).create(schema);
+            case ObjectStmt.CreateEnumStmt type -> new TypeDdl(ddl).create(type);
+            case ObjectStmt.AlterEnumStmt type -> new TypeDdl(ddl).alter(type);
+            case ObjectStmt.CompositeTypeStmt type -> new TypeDdl(ddl).create(type);
+            case ObjectStmt.CreateDomainStmt domain -> new DomainDdl(ddl).create(domain);
+            case ObjectStmt.AlterDomainStmt domain -> new DomainDdl(ddl).alter(domain);
+            case ObjectStmt.CreateExtensionStmt extension ->
+                    new ExtensionDdl(ddl).create(extension);
+            case ObjectStmt.AlterDatabaseSetStmt alter -> {
+                int database = DatabaseDdl.get(alter.dbname());
+                ddl.permissions().checkDatabaseOwner();
+                new RoleDdl(ddl).set(database, 0, alter.setstmt());
+            }
+            case ObjectStmt.CreateRangeStmt _ ->
+                    throw SqlException.unsupported("CREATE TYPE … AS RANGE");
+            case ObjectStmt.CreateFunctionStmt create -> new CreateRoutine(ddl).run(create);
+            case ObjectStmt.CreateTrigStmt create -> new TriggerDdl(ddl).create(create);
+            case ObjectStmt.AlterFunctionStmt alter -> new CreateRoutine(ddl).run(alter);
+            case ObjectStmt.ReturnStmt _ -> throw SqlException.unsupported("RETURN");
+            case ObjectStmt.DoStmt _ -> throw SqlException.unsupported("DO");
+            case ObjectStmt.CreatedbStmt _ -> throw SqlException.unsupported("CREATE DATABASE");
+            case ObjectStmt.DropdbStmt drop -> {
+                if (!drop.missingOk()) {
+                    DatabaseDdl.get(drop.dbname());
+                    throw SqlException.unsupported("DROP DATABASE");
+                }
+                ddl.notice("database \"" + drop.dbname() + "\" does not exist, skipping");
+            }
+            case ObjectStmt.AlterDatabaseStmt _ -> throw SqlException.unsupported("ALTER DATABASE");
+        }
+    }
+
+    private void role(RoleStmt statement) {
+        var roles = new RoleDdl(ddl);
+        switch (statement) {
+            case RoleStmt.CreateRoleStmt create -> roles.create(create);
+            case RoleStmt.AlterRoleStmt alter -> roles.alter(alter);
+            case RoleStmt.AlterRoleSetStmt alter -> roles.set(alter);
+            case RoleStmt.DropRoleStmt drop -> roles.drop(drop);
+            case RoleStmt.GrantRoleStmt grant -> roles.grant(grant);
+            case RoleStmt.GrantStmt grant -> new GrantDdl(ddl).run(grant);
+            case RoleStmt.AlterDefaultPrivilegesStmt alter -> new GrantDdl(ddl).run(alter);
+            case RoleStmt.ReassignOwnedStmt reassign -> {
+                int to = ddl.role(reassign.newrole());
+                new RolePermissions(ddl).checkReassign(reassign.roles(), to);
+                for (var role : reassign.roles()) {
+                    new OwnershipDdl(ddl).reassign(ddl.role(role), to);
+                }
+            }
+            case RoleStmt.DropOwnedStmt drop -> new DropOwned(ddl).run(drop);
+        }
+    }
+}

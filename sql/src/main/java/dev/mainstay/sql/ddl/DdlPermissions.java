@@ -1,0 +1,238 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.query.Query;
+import java.util.List;
+
+/// What the session's user may make and change: 42501 where it may not.
+final class DdlPermissions {
+
+    private final DdlStatement ddl;
+    private final Role user;
+
+    DdlPermissions(DdlStatement ddl) {
+        this.ddl = ddl;
+        this.user = role(ddl, ddl.owner());
+    }
+
+    private static Role role(DdlStatement ddl, int oid) {
+        var role = ddl.view().role(oid);
+        if (role == null) {
+            throw DdlErrors.noRole(Integer.toUnsignedString(oid));
+        }
+        return role;
+    }
+
+    boolean isSuperuser() {
+        return user.isSuperuser();
+    }
+
+    /// Whether it may do all that the other role may.
+    boolean isMemberOf(int role) {
+        return user.isSuperuser() || user.oid() == role || rights(user).isMemberOf(role);
+    }
+
+    RolePrivileges rights() {
+        return rights(user);
+    }
+
+    private RolePrivileges rights(Role role) {
+        return new RolePrivileges(ddl.view(), role);
+    }
+
+    static SqlException denied(String message) {
+        return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message);
+    }
+
+    void checkOwner(DdlStatement.Found found) {
+        checkOwner(found, kind(found.kind()));
+    }
+
+    /// @param kind as the error calls it
+    void checkOwner(DdlStatement.Found found, String kind) {
+        if (!isMemberOf(found.relation().owner())) {
+            throw denied("must be owner of " + kind + " " + found.name());
+        }
+    }
+
+    private static String kind(RelationKind kind) {
+        return switch (kind) {
+            case VIEW -> "view";
+            case MATERIALIZED_VIEW -> "materialized view";
+            case SEQUENCE -> "sequence";
+            case INDEX -> "index";
+            case TABLE, COMPOSITE_TYPE, PARTITIONED_TABLE -> "table";
+        };
+    }
+
+    void checkOwner(UserType type) {
+        checkTypeOwner(type.oid(), type.owner());
+    }
+
+    void checkTypeOwner(int type, int owner) {
+        if (!isMemberOf(owner)) {
+            var node = new ObjectAddress(BuiltInObjects.CLASS_TYPE, type, 0);
+            throw denied("must be owner of " + new ObjectDescriptions(ddl.view()).of(node));
+        }
+    }
+
+    void checkOwner(Namespace namespace) {
+        if (!isMemberOf(namespace.owner())) {
+            throw denied("must be owner of schema " + namespace.name());
+        }
+    }
+
+    void checkOwner(Routine routine) {
+        if (!isMemberOf(routine.owner())) {
+            var kind = routine.kind() == RoutineKind.PROCEDURE ? "procedure " : "function ";
+            throw denied("must be owner of " + kind + routine.name());
+        }
+    }
+
+    void checkOwner(Extension extension) {
+        if (!isMemberOf(extension.owner())) {
+            throw denied("must be owner of extension " + extension.name());
+        }
+    }
+
+    void checkRenameDatabase() {
+        if (!user.isSuperuser() && !user.createsDatabases()) {
+            throw denied("permission denied to rename database");
+        }
+    }
+
+    void checkDatabaseOwner() {
+        if (!isMemberOf(BuiltInObjects.SUPERUSER)) {
+            throw denied("must be owner of database " + BuiltInObjects.DATABASE_NAME);
+        }
+    }
+
+    /// Who owns a schema may drop whatever lies in it.
+    boolean ownsSchema(int namespace) {
+        var known = ddl.view().namespace(namespace);
+        return known != null && isMemberOf(known.owner());
+    }
+
+    void checkCreate(int namespace) {
+        checkCreate(user, namespace);
+    }
+
+    private void checkCreate(Role role, int namespace) {
+        if (ddl.session(namespace) != 0) {
+            ddl.backend().checkNotRestricted("create temporary table");
+            checkTemporary();
+            return;
+        }
+        var known = ddl.view().namespace(namespace);
+        if (known != null
+                && !rights(role).has(RolePrivileges.schema(known), AclPrivilege.CREATE, false)) {
+            throw denied("permission denied for schema " + known.name());
+        }
+    }
+
+    void checkTemporary() {
+        if (!rights(user).has(RolePrivileges.DATABASE, AclPrivilege.TEMPORARY, false)) {
+            throw denied(
+                    "permission denied to create temporary tables in database \""
+                            + BuiltInObjects.DATABASE_NAME
+                            + "\"");
+        }
+    }
+
+    /// That columns, domains and functions may be made of a type.
+    void checkUsage(int oid) {
+        var known = ddl.view().type(oid);
+        var type = ddl.view().userType(known != null && known.isArray() ? known.element() : oid);
+        if (type != null
+                && !rights(user).has(RolePrivileges.type(type), AclPrivilege.USAGE, false)) {
+            throw denied("permission denied for type " + type.name());
+        }
+    }
+
+    /// @param isTrusted whether others than superusers may
+    void checkCreateExtension(String name, boolean isTrusted) {
+        if (!isTrusted && !user.isSuperuser()) {
+            throw denied("permission denied to create extension \"" + name + "\"")
+                    .withHint("Must be superuser to create this extension.");
+        }
+        if (!createsInDatabase()) {
+            throw denied("permission denied to create extension \"" + name + "\"")
+                    .withHint(
+                            "Must have CREATE privilege on current database to create this"
+                                    + " extension.");
+        }
+    }
+
+    void checkCreateSchema() {
+        if (!createsInDatabase()) {
+            throw denied("permission denied for database " + BuiltInObjects.DATABASE_NAME);
+        }
+    }
+
+    private boolean createsInDatabase() {
+        return rights(user).has(RolePrivileges.DATABASE, AclPrivilege.CREATE, false);
+    }
+
+    void checkMember(int role) {
+        if (!rights(user).mayBecome(role)) {
+            throw denied("must be member of role \"" + role(ddl, role).name() + "\"");
+        }
+    }
+
+    /// One can't give away what the new owner could not have made there itself.
+    void checkNewOwner(int owner, int namespace) {
+        if (!user.isSuperuser()) {
+            checkMember(owner);
+            checkCreate(role(ddl, owner), namespace);
+        }
+    }
+
+    void checkNewSchemaOwner(int owner) {
+        if (!user.isSuperuser()) {
+            checkMember(owner);
+            checkCreateSchema();
+        }
+    }
+
+    void checkRead(Relation relation) {
+        AccessControl.checkAny(ddl.view(), user.oid(), relation, "r");
+    }
+
+    /// That foreign keys may point to these columns.
+    void checkReferences(Relation table, List<Relation.Column> columns) {
+        var rights = rights(user);
+        if (columns.stream()
+                .anyMatch(column ->
+                        !rights.has(
+                                RolePrivileges.table(table, column.number()),
+                                AclPrivilege.REFERENCES,
+                                false))) {
+            AccessControl.checkAny(ddl.view(), user.oid(), table, "x");
+        }
+    }
+
+    /// That the user may run the query behind a new table.
+    void check(Query query) {
+        check(query, user.oid());
+    }
+
+    void check(Query query, int role) {
+        var accesses = AccessControl.accesses(query, ddl.view());
+        AccessControl.check(ddl.view(), role, accesses);
+    }
+}

@@ -1,0 +1,363 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.analyze.AnalyzerContext;
+import dev.mainstay.sql.ast.RoleSpec;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogEditor;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Persistence;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.service.Backend;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.table.TableRewrite;
+import dev.mainstay.sql.txn.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// One statement at work: the catalog with its changes, and what all kinds of statements need to
+/// find and name things.
+final class DdlStatement {
+
+    /// Checks that wait for the commit do without the index.
+    static final String DROP_INDEX = "DROP INDEX";
+
+    final DdlContext context;
+    final CatalogEditor editor;
+    final ObjectLocks locks;
+
+    private final List<Notice> notices = new ArrayList<>(0);
+
+    DdlStatement(DdlContext context, CatalogEditor editor) {
+        this.context = context;
+        this.editor = editor;
+        locks = new ObjectLocks(context.transaction(), editor);
+    }
+
+    CatalogSnapshot view() {
+        return editor.view();
+    }
+
+    void drop(CatalogObject object) {
+        locks.beforeDrop(object);
+        editor.drop(object);
+    }
+
+    void put(CatalogObject object) {
+        locks.beforePut(object);
+        if (object instanceof Relation relation) {
+            beginStorage(relation);
+        }
+        var before = editor.current(object);
+        editor.put(object);
+        new OwnerGrants(this).follow(before, object);
+    }
+
+    /// Before anything is written under numbers that the relation has not had.
+    private void beginStorage(Relation relation) {
+        var known =
+                editor.current(relation) instanceof Relation before
+                        ? storages(before)
+                        : Set.<Integer>of();
+        for (int storage : storages(relation)) {
+            if (!known.contains(storage)) {
+                rewrite().begin(context.transaction(), storage);
+            }
+        }
+    }
+
+    private static Set<Integer> storages(Relation relation) {
+        var storages = new TreeSet<Integer>();
+        if (relation.kind() == RelationKind.TABLE
+                || relation.kind() == RelationKind.MATERIALIZED_VIEW) {
+            storages.add(relation.storage());
+            relation.indexes().forEach(index -> storages.add(index.storage()));
+        }
+        return storages;
+    }
+
+    int newOid() {
+        return editor.newOid();
+    }
+
+    TableRewrite rewrite() {
+        return context.rewrite();
+    }
+
+    TableRewrite.Work work() {
+        return new TableRewrite.Work(context.transaction(), view(), context.env());
+    }
+
+    AnalyzerContext analyzer() {
+        return new AnalyzerContext(view(), context.env().formats()).withSchemas(this::checkUsable);
+    }
+
+    private void checkUsable(int namespace) {
+        if (session(namespace) == 0) {
+            AccessControl.checkSchema(context.env(), view(), namespace);
+        }
+    }
+
+    boolean allows(Feature feature) {
+        return context.database().allows(feature);
+    }
+
+    Backend backend() {
+        return context.env().session().backend();
+    }
+
+    void notice(SqlState state, String message) {
+        tell(new Notice(Notice.Severity.NOTICE, new SqlException(state, message)));
+    }
+
+    List<String> memberNames() {
+        return context.env().engine().cluster().nodes().stream().map(Cluster.Node::name).toList();
+    }
+
+    /// Says something once the statement is over: it may have to begin again.
+    void tell(Notice notice) {
+        notices.add(notice);
+    }
+
+    void sendNotices() {
+        notices.forEach(context.env()::tell);
+        notices.clear();
+    }
+
+    void notice(String message) {
+        notice(SqlState.SUCCESSFUL_COMPLETION, message);
+    }
+
+    void warn(SqlState state, String message) {
+        tell(Notice.warning(state, message));
+    }
+
+    DdlPermissions permissions() {
+        return new DdlPermissions(this);
+    }
+
+    /// The role that new objects belong to.
+    int owner() {
+        int role = backend().currentRole();
+        if (view().role(role) == null) {
+            throw AccessControl.gone(role);
+        }
+        return role;
+    }
+
+    int role(String name) {
+        var role = view().role(name);
+        if (role == null) {
+            throw DdlErrors.noRole(name);
+        }
+        return role.oid();
+    }
+
+    int role(RoleSpec spec) {
+
+        return switch (spec.roletype()) {
+            case NAMED -> role(spec.text());
+            case CURRENT_ROLE, CURRENT_USER -> owner();
+            case SESSION_USER -> role(backend().sessionUser());
+            case PUBLIC -> throw DdlErrors.noRole("public");
+        };
+    }
+
+    /// The schema of this name, 3F000 if there is none.
+    int namespace(String name) {
+        if (name.equals("pg_temp")) {
+            return temporaryNamespace();
+        }
+        var namespace = view().namespace(name);
+        if (namespace == null) {
+            throw DdlErrors.noSchema(name);
+        }
+        return namespace.oid();
+    }
+
+    private int temporaryNamespace() {
+        return new TemporaryObjects(this).namespace();
+    }
+
+    /// The schemas in which a function is looked for.
+    List<Integer> routinePath(@Nullable String schema) {
+        if (schema == null) {
+            return view().searchPath().stream().filter(each -> session(each) == 0).toList();
+        }
+        int namespace = namespace(schema);
+        checkUsable(namespace);
+        return List.of(namespace);
+    }
+
+    /// Where a new relation goes.
+    int creationNamespace(RangeVar name) {
+        checkDatabase(name);
+        var schema = name.schemaname();
+        if (name.relpersistence() == Persistence.TEMPORARY) {
+            if (schema != null && !schema.startsWith("pg_temp")) {
+                throw DdlErrors.invalidTable(
+                        "cannot create temporary relation in non-temporary schema");
+            }
+            backend().checkNotRestricted("create temporary table");
+            permissions().checkTemporary();
+            return temporaryNamespace();
+        }
+        try {
+            return creationNamespace(schema);
+        } catch (SqlException e) {
+            boolean isPlaced = schema != null && e.state() == SqlState.INVALID_SCHEMA_NAME;
+            throw isPlaced ? e.at(name.location() + 1) : e;
+        }
+    }
+
+    int creationNamespace(@Nullable String schema) {
+        int namespace = schema == null ? view().creationNamespace() : namespace(schema);
+        if (namespace == 0) {
+            throw new SqlException(
+                    SqlState.INVALID_SCHEMA_NAME, "no schema has been selected to create in");
+        }
+        permissions().checkCreate(namespace);
+        return namespace;
+    }
+
+    /// As [#creationNamespace], of a name in parts.
+    int creationNamespace(List<String> name) {
+        return creationNamespace(name.size() > 1 ? name.get(name.size() - 2) : null);
+    }
+
+    /// Nothing can be made in the schemas that are computed.
+    void checkCreatable(int namespace, String name) {
+        if (namespace == BuiltInObjects.PG_CATALOG || namespace == BuiltInObjects.HA) {
+            var schema = namespace == BuiltInObjects.HA ? "ha" : "pg_catalog";
+            throw new SqlException(
+                            SqlState.INSUFFICIENT_PRIVILEGE,
+                            "permission denied to create \"" + schema + "." + name + "\"")
+                    .withDetail("System catalog modifications are currently disallowed.");
+        }
+    }
+
+    /// What relations of this schema have as their session: that of the temporary one.
+    long session(int namespace) {
+        return namespace == context.catalog().temporaryNamespace() ? namespace : 0;
+    }
+
+    /// The version of the keys of a new index: the newest that every member can read.
+    int keyVersion() {
+        return allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
+    }
+
+    private static void checkDatabase(RangeVar name) {
+        var database = name.catalogname();
+        if (database != null && !database.equals(BuiltInObjects.DATABASE_NAME)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cross-database references are not implemented: \"" + name.text() + "\"");
+        }
+    }
+
+    /// What a name means: a relation, or the table of an index.
+    record Found(Relation relation, Relation.@Nullable Index index) {
+
+        String name() {
+            return index == null ? relation.name() : index.name();
+        }
+
+        /// As in `pg_class`.
+        RelationKind kind() {
+            return index == null ? relation.kind() : RelationKind.INDEX;
+        }
+    }
+
+    @Nullable Found find(@Nullable String schema, String name) {
+        if (schema != null) {
+            var namespace = view().namespace(schema);
+            if (namespace == null) {
+                return null;
+            }
+            checkUsable(namespace.oid());
+            return find(namespace.oid(), name);
+        }
+        for (int namespace : view().searchPath()) {
+            var found = find(namespace, name);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Found find(int namespace, String name) {
+        var relation = view().relation(namespace, name);
+        if (relation != null) {
+            return new Found(relation, null);
+        }
+        var table = view().tableOfIndex(namespace, name);
+        if (table != null) {
+            for (var index : table.indexes()) {
+                if (index.name().equals(name)) {
+                    return new Found(table, index);
+                }
+            }
+        }
+        return null;
+    }
+
+    /// 42P01 or 3F000 if there is none.
+    Found get(RangeVar name) {
+        checkDatabase(name);
+        var schema = name.schemaname();
+        var found = find(schema, name.relname());
+        if (found == null) {
+            if (schema != null && view().namespace(schema) == null) {
+                throw DdlErrors.noSchema(schema);
+            }
+            throw DdlErrors.noRelation(name.text());
+        }
+        return found;
+    }
+
+    /// Takes the lock of a relation that the statement is about to change.
+    void lock(Relation relation, int mode) {
+        checkChangeable(relation.oid(), relation.name());
+        locks.lock(relation, mode);
+    }
+
+    /// 55006 if this transaction still reads, writes or checks rows by the table as it is.
+    void checkUnused(Relation table, String command) {
+        var transaction = context.transaction();
+        boolean isActive =
+                transaction.tables().isBeingWritten(table.oid())
+                        || (!command.equals(DROP_INDEX) && backend().hasCursorOn(table.oid()));
+        boolean isPending =
+                !command.equals(DROP_INDEX) && transaction.deferred().isPendingFor(table.oid());
+        if (isActive || isPending) {
+            throw new SqlException(
+                    SqlState.OBJECT_IN_USE,
+                    "cannot %s \"%s\" because it %s"
+                            .formatted(
+                                    command,
+                                    table.name(),
+                                    isActive
+                                            ? "is being used by active queries in this session"
+                                            : "has pending trigger events"));
+        }
+    }
+
+    void checkChangeable(int oid, String name) {
+        if (Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) < 0) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE,
+                    "permission denied: \"" + name + "\" is a system catalog");
+        }
+    }
+}

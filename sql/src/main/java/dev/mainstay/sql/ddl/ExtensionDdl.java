@@ -1,0 +1,82 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.ObjectStmt.CreateExtensionStmt;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Extensions;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE EXTENSION: its functions can be called from then on.
+final class ExtensionDdl {
+
+    private final DdlStatement ddl;
+
+    ExtensionDdl(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    void create(CreateExtensionStmt statement) {
+        var name = statement.extname();
+        if (find(name) != null) {
+            var message = "extension \"" + name + "\" already exists";
+            if (!statement.ifNotExists()) {
+                throw new SqlException(SqlState.DUPLICATE_OBJECT, message);
+            }
+            ddl.notice(SqlState.DUPLICATE_OBJECT, message + ", skipping");
+            return;
+        }
+        var available = Extensions.named(name);
+        if (available == null) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "extension \"" + name + "\" is not available")
+                    .withHint("pg_available_extensions lists those that are.");
+        }
+        ddl.permissions()
+                .checkCreateExtension(name, available.oid() != BuiltInObjects.STATEMENT_STATISTICS);
+        String schema = null;
+        for (var option : statement.options()) {
+            if (option.defname().equals("schema")) {
+                schema = option.text();
+            }
+        }
+        int namespace = ddl.creationNamespace(schema);
+        ddl.put(new Extension(available.oid(), name, namespace, ddl.owner(), available.version()));
+        ddl.put(
+                new Comment(
+                        BuiltInObjects.CLASS_EXTENSION, available.oid(), 0, available.comment()));
+    }
+
+    @Nullable Extension find(String name) {
+        return Extensions.installed(ddl.view()).stream()
+                .filter(extension -> extension.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    Extension get(String name) {
+        var extension = find(name);
+        if (extension == null) {
+            throw missing(name);
+        }
+        return extension;
+    }
+
+    static void checkDroppable(String name) {
+        if (Extensions.PREINSTALLED.stream().anyMatch(extension -> extension.name().equals(name))) {
+            throw new SqlException(
+                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                    "cannot drop extension "
+                            + name
+                            + " because it is required by the database system");
+        }
+    }
+
+    static SqlException missing(String name) {
+        return new SqlException(
+                SqlState.UNDEFINED_OBJECT, "extension \"" + name + "\" does not exist");
+    }
+}

@@ -1,0 +1,147 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.UserType;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Names for what users leave without one, as PostgreSQL makes them: `table_column_label`, numbered
+/// where that is taken.
+final class GeneratedNames {
+
+    static final int NAME_MAX = 63;
+
+    /// Asked each time: a name that the statement has dropped is free again.
+    private final DdlStatement ddl;
+
+    /// Names that the statement itself has given, in the same schema.
+    private final Set<String> given = new HashSet<>();
+
+    GeneratedNames(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    void give(String name) {
+        given.add(name);
+    }
+
+    /// For a sequence or an index.
+    ///
+    /// @param isConstraint whether a constraint shall have the same name
+    String relation(
+            String table,
+            @Nullable String column,
+            String label,
+            int namespace,
+            boolean isConstraint) {
+        return free(
+                table,
+                column,
+                label,
+                name ->
+                        given.contains(name)
+                                || ddl.view().relation(namespace, name) != null
+                                || ddl.view().tableOfIndex(namespace, name) != null
+                                || (isConstraint && hasConstraint(namespace, name)));
+    }
+
+    String constraint(
+            String table,
+            @Nullable String column,
+            String label,
+            int namespace,
+            Collection<String> others) {
+        return free(
+                table,
+                column,
+                label,
+                name ->
+                        given.contains(name)
+                                || others.contains(name)
+                                || hasConstraint(namespace, name));
+    }
+
+    private interface Taken {
+        boolean isTaken(String name);
+    }
+
+    private String free(String first, @Nullable String second, String label, Taken taken) {
+        var name = join(first, second, label);
+        for (int pass = 1; taken.isTaken(name); pass++) {
+            name = join(first, second, label + pass);
+        }
+        given.add(name);
+        return name;
+    }
+
+    private boolean hasConstraint(int namespace, String name) {
+        for (var object : ddl.view().objects()) {
+            if (object instanceof Relation relation
+                    && relation.namespace() == namespace
+                    && relation.constraint(name) != null) {
+                return true;
+            }
+            if (object instanceof UserType type
+                    && type.namespace() == namespace
+                    && type.checks().stream().anyMatch(check -> check.name().equals(name))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// `first_second_label`, cut to what a name may have: the longer part loses first.
+    static String join(String first, @Nullable String second, String label) {
+        int room = NAME_MAX - 1 - bytes(label);
+        int left = bytes(first);
+        int right = 0;
+        if (second != null) {
+            room--;
+            right = bytes(second);
+        }
+        while (left + right > room) {
+            if (left > right) {
+                left--;
+            } else {
+                right--;
+            }
+        }
+        var name = new StringBuilder(cut(first, left));
+        if (second != null) {
+            name.append('_').append(cut(second, right));
+        }
+        return name.append('_').append(label).toString();
+    }
+
+    private static int bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    /// The longest beginning with at most this many bytes.
+    static String cut(String text, int bytes) {
+        int end = text.length();
+        while (bytes(text.substring(0, end)) > bytes) {
+            end = text.offsetByCodePoints(end, -1);
+        }
+        return text.substring(0, end);
+    }
+
+    /// The middle part of a name for something with several columns.
+    static String columns(List<String> columns) {
+        var joined = new StringBuilder();
+        for (var column : columns) {
+            if (!joined.isEmpty()) {
+                joined.append('_');
+            }
+            joined.append(column);
+            if (joined.length() >= NAME_MAX + 1) {
+                break;
+            }
+        }
+        return joined.toString();
+    }
+}

@@ -1,0 +1,52 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.AlterTableCmd;
+import dev.mainstay.sql.ast.ReplicaIdentityKind;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
+/// Actions of ALTER TABLE about things that do not exist here: those that ask for what is so anyway
+/// do nothing, the rest is refused.
+final class InapplicableActions {
+
+    void apply(AlterTableCmd action) {
+        switch (action) {
+            case AlterTableCmd.SetTableSpace(var name) -> {
+                if (!name.equals("pg_default")) {
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT,
+                            "tablespace \"" + name + "\" does not exist");
+                }
+            }
+            case AlterTableCmd.SetAccessMethod(var name) -> {
+                if (!name.equals("heap")) {
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT,
+                            "access method \"" + name + "\" does not exist");
+                }
+            }
+            case AlterTableCmd.ClusterOn(var name) -> {
+                if (name != null) {
+                    throw SqlException.unsupported("CLUSTER ON");
+                }
+            }
+            case AlterTableCmd.RowSecurity(var what) -> {
+                if (!what.startsWith("DISABLE") && !what.startsWith("NO ")) {
+                    throw SqlException.unsupported("ROW LEVEL SECURITY");
+                }
+            }
+            case AlterTableCmd.ReplicaIdentity identity -> {
+                if (identity.identityType() != ReplicaIdentityKind.DEFAULT) {
+                    throw SqlException.unsupported("REPLICA IDENTITY");
+                }
+            }
+            case AlterTableCmd.AddInherit _, AlterTableCmd.DropInherit _ ->
+                    throw SqlException.unsupported("INHERIT");
+            case AlterTableCmd.OfType _ -> throw SqlException.unsupported("ALTER TABLE … OF");
+            case AlterTableCmd.AttachPartition _, AlterTableCmd.DetachPartition _ ->
+                    throw SqlException.unsupported("partitioning");
+            case AlterTableCmd.GenericOptions _ -> throw SqlException.unsupported("OPTIONS");
+            default -> throw new IllegalArgumentException(action.toString());
+        }
+    }
+}

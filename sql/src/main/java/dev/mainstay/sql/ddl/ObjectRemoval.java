@@ -1,0 +1,378 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.IdentityKind;
+import dev.mainstay.sql.system.ObjectDependencies;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Takes objects out of the catalog, with all that goes with them.
+final class ObjectRemoval {
+
+    private final DdlStatement ddl;
+
+    /// Relations that stay and lose something.
+    private final Map<Integer, RelationDraft> changed = new HashMap<>();
+
+    /// Of the locks on the tables.
+    private final int mode;
+
+    ObjectRemoval(DdlStatement ddl) {
+        this(ddl, TableLockMode.ACCESS_EXCLUSIVE);
+    }
+
+    ObjectRemoval(DdlStatement ddl, int mode) {
+        this.ddl = ddl;
+        this.mode = mode;
+    }
+
+    void drop(List<ObjectAddress> targets, DropBehavior behavior) {
+        if (targets.isEmpty()) {
+            return;
+        }
+        var plan = new DropPlan(ddl.view());
+        var nodes = plan.of(targets);
+        // The locks come before a refusal, since their holders may yet drop what is in the way.
+        var checkUnused = lock(targets, nodes);
+        plan.report(targets, behavior, this::tell);
+        checkUnused.run();
+        var views = viewsOfNarrowedTables(targets, nodes);
+        for (var node : nodes) {
+            var whole = relationOf(node);
+            boolean isPart =
+                    whole != null
+                            && whole.oid() != node.object()
+                            && nodes.contains(ObjectDependencies.relation(whole.oid(), 0));
+            if (!isPart && node.catalog() != BuiltInObjects.CLASS_TYPE) {
+                drop(node);
+            }
+        }
+        changed.values().forEach(this::finish);
+        views.forEach(StoredSqlRewrite::finish);
+        // Rows that are written again have values of them until then.
+        nodes.stream()
+                .filter(node -> node.catalog() == BuiltInObjects.CLASS_TYPE)
+                .forEach(this::drop);
+        forgetNotes(nodes);
+    }
+
+    /// The views over tables that lose a column by CASCADE. ALTER TABLE, whose target is the
+    /// column, rewords the views itself.
+    private List<StoredSqlRewrite> viewsOfNarrowedTables(
+            List<ObjectAddress> targets, List<ObjectAddress> nodes) {
+        return nodes.stream()
+                .filter(node ->
+                        node.catalog() == BuiltInObjects.CLASS_RELATION && node.column() != 0)
+                .map(ObjectAddress::object)
+                .distinct()
+                .filter(table -> !nodes.contains(ObjectDependencies.relation(table, 0)))
+                .filter(table -> targets.stream().noneMatch(target -> target.object() == table))
+                .map(table -> StoredSqlRewrite.ofViews(ddl, table))
+                .toList();
+    }
+
+    private void finish(RelationDraft draft) {
+        var before = ddl.view().relation(draft.oid);
+        if (before != null && before.rowIndex() != null && draft.primary() == null) {
+            // Rows lie under their primary key.
+            new TableRebuild(ddl).run(before, draft, Map.of());
+        } else {
+            ddl.put(draft.build());
+        }
+    }
+
+    private void tell(String message, @Nullable String detail) {
+        var body = new SqlException(SqlState.SUCCESSFUL_COMPLETION, message);
+        ddl.tell(
+                new Notice(
+                        Notice.Severity.NOTICE, detail == null ? body : body.withDetail(detail)));
+    }
+
+    /// Locks the tables, in one order for everybody.
+    ///
+    /// @return the check that this transaction does not use the tables any more
+    private Runnable lock(List<ObjectAddress> targets, List<ObjectAddress> nodes) {
+        var tables = new TreeMap<Integer, Relation>();
+        for (var node : nodes) {
+            var relation = relationOf(node);
+            if (relation != null) {
+                tables.put(relation.oid(), relation);
+            }
+        }
+        var changing = List.copyOf(tables.values());
+        var gone = Set.copyOf(nodes);
+        var parents = new ArrayList<Relation>();
+        for (var relation : ddl.view().relations()) {
+            if (rules(relation).anyMatch(gone::contains)) {
+                tables.put(relation.oid(), relation);
+            }
+        }
+        for (var relation : List.copyOf(tables.values())) {
+            // A foreign key binds the writers of the referenced table too.
+            boolean isGone = gone.contains(ObjectDependencies.relation(relation.oid(), 0));
+            for (var constraint : relation.constraints()) {
+                var parent =
+                        constraint.foreign() == null
+                                ? null
+                                : ddl.view().relation(constraint.foreign().table());
+                if (parent != null
+                        && (isGone
+                                || gone.contains(
+                                        new ObjectAddress(
+                                                BuiltInObjects.CLASS_CONSTRAINT,
+                                                constraint.oid(),
+                                                0)))) {
+                    tables.putIfAbsent(parent.oid(), parent);
+                    if (!isGone
+                            && targets.contains(
+                                    new ObjectAddress(
+                                            BuiltInObjects.CLASS_CONSTRAINT,
+                                            constraint.oid(),
+                                            0))) {
+                        parents.add(parent);
+                    }
+                }
+            }
+        }
+        tables.values().forEach(relation -> ddl.lock(relation, mode));
+        return () -> {
+            changing.forEach(relation -> ddl.checkUnused(relation, command(relation, nodes)));
+            parents.forEach(parent -> ddl.checkUnused(parent, "ALTER TABLE"));
+        };
+    }
+
+    /// What a table can lose while it is in use: checks and triggers that wait go with it.
+    private static Stream<ObjectAddress> rules(Relation table) {
+        var constraints =
+                table.constraints().stream()
+                        .map(c -> new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, c.oid(), 0));
+        var triggers =
+                table.triggers().stream()
+                        .map(t -> new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, t.oid(), 0));
+        var defaults =
+                table.columns().stream()
+                        .filter(column -> column.defaultText() != null)
+                        .map(column -> ObjectDependencies.columnDefault(table, column.number()));
+        return Stream.concat(constraints, Stream.concat(triggers, defaults));
+    }
+
+    private static String command(Relation table, List<ObjectAddress> nodes) {
+        if (nodes.contains(ObjectDependencies.relation(table.oid(), 0))) {
+            return "DROP TABLE";
+        }
+        return table.indexes().stream()
+                        .anyMatch(index ->
+                                nodes.contains(ObjectDependencies.relation(index.oid(), 0)))
+                ? DdlStatement.DROP_INDEX
+                : "ALTER TABLE";
+    }
+
+    private @Nullable Relation relationOf(ObjectAddress node) {
+        if (node.catalog() != BuiltInObjects.CLASS_RELATION) {
+            return null;
+        }
+        var relation = ddl.view().relation(node.object());
+        return relation == null ? ddl.view().tableOfIndex(node.object()) : relation;
+    }
+
+    private void drop(ObjectAddress node) {
+        switch (node.catalog()) {
+            case BuiltInObjects.CLASS_RELATION -> {
+                if (node.column() == 0) {
+                    relation(node.object());
+                } else {
+                    column(node.object(), node.column());
+                }
+            }
+            case BuiltInObjects.CLASS_TYPE -> {
+                var type = ddl.view().userType(node.object());
+                if (type != null) {
+                    ddl.drop(type);
+                }
+            }
+            case BuiltInObjects.CLASS_NAMESPACE -> {
+                var namespace = ddl.view().namespace(node.object());
+                if (namespace != null) {
+                    ddl.drop(namespace);
+                }
+            }
+            case BuiltInObjects.CLASS_EXTENSION -> {
+                for (var object : List.copyOf(ddl.view().objects())) {
+                    if (object instanceof Extension extension && extension.oid() == node.object()) {
+                        ddl.drop(extension);
+                    }
+                }
+            }
+            case BuiltInObjects.CLASS_PROCEDURE -> {
+                var routine = ddl.view().routine(node.object());
+                if (routine != null) {
+                    ddl.drop(routine);
+                }
+            }
+            case BuiltInObjects.CLASS_TRIGGER -> trigger(node.object());
+            case BuiltInObjects.CLASS_CONSTRAINT -> constraint(node.object());
+            case ObjectDependencies.CLASS_DEFAULT -> columnDefault(node.object());
+            default -> {}
+        }
+    }
+
+    private void relation(int oid) {
+        var relation = ddl.view().relation(oid);
+        if (relation == null) {
+            index(oid);
+            return;
+        }
+        changed.remove(oid);
+        ddl.drop(relation);
+        if (relation.storage() != 0) {
+            ddl.rewrite().discard(ddl.work(), relation.storage());
+        }
+        for (var index : relation.indexes()) {
+            if (!index.holdsRows()) {
+                ddl.rewrite().discard(ddl.work(), index.storage());
+            }
+        }
+    }
+
+    private @Nullable RelationDraft draft(@Nullable Relation relation) {
+        return relation == null
+                ? null
+                : changed.computeIfAbsent(relation.oid(), _ -> new RelationDraft(relation));
+    }
+
+    private void index(int oid) {
+        var draft = draft(ddl.view().tableOfIndex(oid));
+        if (draft == null) {
+            return;
+        }
+        for (var index : List.copyOf(draft.indexes)) {
+            if (index.oid() == oid) {
+                draft.indexes.remove(index);
+                draft.refer(oid, List.of());
+                if (!index.holdsRows()) {
+                    ddl.rewrite().discard(ddl.work(), index.storage());
+                }
+            }
+        }
+    }
+
+    private void trigger(int oid) {
+        for (var relation : ddl.view().relations()) {
+            if (relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)) {
+                var draft = draft(relation);
+                if (draft != null) {
+                    draft.triggers.removeIf(trigger -> trigger.oid() == oid);
+                    draft.refer(oid, List.of());
+                }
+            }
+        }
+    }
+
+    private void column(int oid, int number) {
+        var draft = draft(ddl.view().relation(oid));
+        if (draft == null) {
+            return;
+        }
+        new RowTypeUsers(ddl, draft.rowType).check(draft);
+        draft.change(
+                draft.columns.get(number - 1),
+                column -> {
+                    column.isDropped = true;
+                    column.isNotNull = false;
+                    column.defaultText = null;
+                    column.identity = IdentityKind.NONE;
+                    column.isGenerated = false;
+                    column.missing = null;
+                    return column;
+                });
+        draft.refer(number, List.of());
+    }
+
+    private void columnDefault(int oid) {
+        for (var relation : ddl.view().relations()) {
+            for (var column : relation.columns()) {
+                if (column.defaultText() != null
+                        && ObjectDependencies.columnDefault(relation, column.number()).object()
+                                == oid) {
+                    var draft = draft(relation);
+                    if (draft != null) {
+                        var now = draft.columns.get(column.number() - 1);
+                        draft.change(
+                                now,
+                                changed -> {
+                                    changed.defaultText = null;
+                                    changed.isGenerated = false;
+                                    return changed;
+                                });
+                        draft.refer(column.number(), List.of());
+                    }
+                    return;
+                }
+            }
+        }
+    }
+
+    private void constraint(int oid) {
+        for (var object : List.copyOf(ddl.view().objects())) {
+            if (object instanceof Relation relation
+                    && relation.constraints().stream().anyMatch(c -> c.oid() == oid)) {
+                var draft = draft(relation);
+                if (draft != null) {
+                    draft.constraints.removeIf(constraint -> constraint.oid() == oid);
+                    draft.refer(oid, List.of());
+                }
+                return;
+            }
+            if (object instanceof UserType type
+                    && type.checks().stream().anyMatch(check -> check.oid() == oid)) {
+                ddl.put(
+                        DomainDdl.withChecks(
+                                type, type.checks().stream().filter(c -> c.oid() != oid).toList()));
+                return;
+            }
+        }
+    }
+
+    /// Comments and grants go with their objects.
+    private void forgetNotes(List<ObjectAddress> nodes) {
+        var gone = Set.copyOf(nodes);
+        for (var object : List.copyOf(ddl.view().objects())) {
+            var about =
+                    switch (object) {
+                        case Comment c -> new ObjectAddress(c.catalog(), c.object(), c.column());
+                        case Grants g -> new ObjectAddress(g.catalog(), g.object(), g.column());
+                        // For all schemas its 0 names nothing that could go.
+                        case DefaultGrants d ->
+                                new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, d.namespace(), 0);
+                        case TableStatistics s ->
+                                new ObjectAddress(BuiltInObjects.CLASS_RELATION, s.relation(), 0);
+                        default -> null;
+                    };
+            if (about != null
+                    && (gone.contains(about)
+                            || gone.contains(
+                                    new ObjectAddress(about.catalog(), about.object(), 0)))) {
+                ddl.drop(object);
+            }
+        }
+    }
+}

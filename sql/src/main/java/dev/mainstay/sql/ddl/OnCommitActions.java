@@ -1,0 +1,90 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.sql.ast.PreparableStmt.OnCommitAction;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.system.ObjectDependencies;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+
+/// ON COMMIT of temporary tables: the end of a transaction takes their rows, or them.
+final class OnCommitActions {
+
+    private static final int FEW = 1_000;
+
+    private final DdlStatement ddl;
+    private final Map<Integer, Boolean> endings;
+
+    OnCommitActions(DdlStatement ddl) {
+        this.ddl = ddl;
+        this.endings = ddl.context.catalog().endings();
+    }
+
+    void remember(RelationDraft table, OnCommitAction action) {
+        if (action == OnCommitAction.NOOP) {
+            return;
+        }
+        if (table.session == 0) {
+            throw DdlErrors.invalidTable("ON COMMIT can only be used on temporary tables");
+        }
+        if (action != OnCommitAction.PRESERVE_ROWS) {
+            endings.put(table.oid, action == OnCommitAction.DROP);
+        }
+    }
+
+    /// The transaction is about to commit.
+    void run() {
+        var dropped = new ArrayList<ObjectAddress>();
+        var emptied = new ArrayList<Relation>();
+        for (var ending : Map.copyOf(endings).entrySet()) {
+            var table = ddl.view().relation(ending.getKey());
+            if (table == null) {
+                endings.remove(ending.getKey());
+            } else if (ending.getValue()) {
+                dropped.add(ObjectDependencies.relation(table.oid(), 0));
+            } else {
+                emptied.add(table);
+            }
+        }
+        new ObjectRemoval(ddl).drop(dropped, DropBehavior.CASCADE);
+        checkReferences(emptied);
+        emptied.forEach(this::empty);
+    }
+
+    private void checkReferences(List<Relation> tables) {
+        var oids = new HashSet<Integer>();
+        tables.forEach(table -> oids.add(table.oid()));
+        for (var table : tables) {
+            for (var other : ddl.view().referencing(table.oid())) {
+                if (!oids.contains(other.oid())) {
+                    throw new SqlException(
+                                    SqlState.FEATURE_NOT_SUPPORTED,
+                                    "unsupported ON COMMIT and foreign key combination")
+                            .withDetail(
+                                    ("Table \"%s\" references \"%s\", but they do not have the same"
+                                                    + " ON COMMIT setting.")
+                                            .formatted(other.name(), table.name()));
+                }
+            }
+        }
+    }
+
+    /// A new storage number is a change of the catalog, which all sessions notice: only many rows
+    /// are worth that.
+    private void empty(Relation table) {
+        if (!ddl.rewrite().clear(ddl.work(), table.storage(), FEW)) {
+            new TableRebuild(ddl).empty(table, new RelationDraft(table));
+            return;
+        }
+        for (var index : table.indexes()) {
+            if (!index.holdsRows()) {
+                ddl.rewrite().clear(ddl.work(), index.storage(), FEW);
+            }
+        }
+    }
+}

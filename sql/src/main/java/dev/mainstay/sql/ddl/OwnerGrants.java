@@ -1,0 +1,108 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.Grants.Grant;
+import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.kind.RelationKind;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Grants follow their object: a new one has its owner's default privileges, and with another owner
+/// those of the former one pass on.
+final class OwnerGrants {
+
+    private final DdlStatement ddl;
+
+    OwnerGrants(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    /// @param before what the object was until now, null for a new one
+    void follow(@Nullable CatalogObject before, CatalogObject object) {
+        var target = target(object);
+        if (target == null) {
+            return;
+        }
+        var former = before == null ? null : target(before);
+        if (former == null) {
+            applyDefaults(target, namespace(object));
+        } else if (former.owner() != target.owner()) {
+            var ofTable = handOver(former, 0, target.owner(), List.of());
+            if (object instanceof Relation table) {
+                table.columns()
+                        .forEach(column ->
+                                handOver(former, column.number(), target.owner(), ofTable));
+            }
+        }
+    }
+
+    static RolePrivileges.@Nullable Target target(CatalogObject object) {
+        return switch (object) {
+            case Relation relation when relation.kind() != RelationKind.COMPOSITE_TYPE ->
+                    RolePrivileges.table(relation, 0);
+            case Routine routine -> RolePrivileges.routine(routine);
+            case UserType type -> RolePrivileges.type(type);
+            case Namespace schema when !schema.name().startsWith("pg_") ->
+                    RolePrivileges.schema(schema);
+            default -> null;
+        };
+    }
+
+    private static int namespace(CatalogObject object) {
+        return switch (object) {
+            case Relation relation -> relation.namespace();
+            case Routine routine -> routine.namespace();
+            case UserType type -> type.namespace();
+            default -> 0;
+        };
+    }
+
+    /// Answers the grants that there were.
+    private List<Grant> handOver(
+            RolePrivileges.Target former, int column, int owner, List<Grant> ofTable) {
+        var none = new Grants(former.catalog(), former.object(), column, List.of());
+        if (!(ddl.editor.current(none) instanceof Grants known)) {
+            return List.of();
+        }
+        var handed = new GrantList(known.list(), former.owner(), ofTable).handedTo(owner);
+        ddl.put(new Grants(known.catalog(), known.object(), column, handed.grants()));
+        return known.list();
+    }
+
+    private void applyDefaults(RolePrivileges.Target target, int namespace) {
+        var kind = target.kind();
+        var everywhere = defaults(target.owner(), 0, kind);
+        var here = namespace == 0 ? null : defaults(target.owner(), namespace, kind);
+        if (everywhere == null && here == null) {
+            return;
+        }
+        var list =
+                new GrantList(
+                        everywhere == null
+                                ? Privileges.defaults(target.kind(), target.owner())
+                                : everywhere.list(),
+                        target.owner());
+        for (var grant : here == null ? List.<Grant>of() : here.list()) {
+            list = list.with(grant);
+        }
+        var sorted =
+                list.grants().stream()
+                        .sorted(Comparator.comparing(Grant::grantee, Integer::compareUnsigned))
+                        .toList();
+        ddl.put(new Grants(target.catalog(), target.object(), 0, sorted));
+    }
+
+    /// What ALTER DEFAULT PRIVILEGES has said, if anything.
+    @Nullable DefaultGrants defaults(int role, int schema, AclKind kind) {
+        return (DefaultGrants) ddl.editor.current(new DefaultGrants(role, schema, kind, List.of()));
+    }
+}

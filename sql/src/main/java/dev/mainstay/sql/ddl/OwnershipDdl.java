@@ -1,0 +1,202 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.ObjectStmt.AlterOwnerStmt;
+import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Grants;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.deparse.ObjectDescriptions;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.system.ObjectDependencies;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Who owns what.
+final class OwnershipDdl {
+
+    private final DdlStatement ddl;
+
+    OwnershipDdl(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    /// What a role owns and what it was granted, in words, the oldest first.
+    List<String> of(int role) {
+        var owned = new TreeMap<Long, String>();
+        var defaults = new ArrayList<String>();
+        for (var object : ddl.view().objects()) {
+            switch (object) {
+                case Relation r when r.owner() == role ->
+                        add(owned, "owner of ", ObjectDependencies.relation(r.oid(), 0));
+                case Namespace n when n.owner() == role ->
+                        add(
+                                owned,
+                                "owner of ",
+                                new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, n.oid(), 0));
+                case Routine f when f.owner() == role ->
+                        add(owned, "owner of ", ObjectDependencies.procedure(f.oid()));
+                case UserType t when t.owner() == role ->
+                        add(
+                                owned,
+                                "owner of ",
+                                new ObjectAddress(BuiltInObjects.CLASS_TYPE, t.oid(), 0));
+                case Grants g when g.list().stream().anyMatch(x -> x.grantee() == role) ->
+                        add(
+                                owned,
+                                "privileges for ",
+                                new ObjectAddress(g.catalog(), g.object(), g.column()));
+                case DefaultGrants d when d.role() == role -> defaults.add("owner of " + words(d));
+                case DefaultGrants d when d.list().stream().anyMatch(x -> x.grantee() == role) ->
+                        defaults.add("privileges for " + words(d));
+                default -> {}
+            }
+        }
+        defaults.addAll(0, owned.values());
+        return defaults;
+    }
+
+    /// An owner's own privileges are not told of.
+    private void add(Map<Long, String> owned, String how, ObjectAddress node) {
+        var relation = ddl.view().relation(node.object());
+        var shown =
+                relation != null && relation.kind() == RelationKind.COMPOSITE_TYPE
+                        ? new ObjectAddress(BuiltInObjects.CLASS_TYPE, relation.rowType(), 0)
+                        : node;
+        var words = how + new ObjectDescriptions(ddl.view()).of(shown);
+        long key = Integer.toUnsignedLong(node.object()) << 16 | node.column();
+        owned.merge(key, words, (a, b) -> a.startsWith("owner") ? a : b);
+    }
+
+    private String words(DefaultGrants grants) {
+        var what =
+                switch (grants.kind()) {
+                    case RELATION -> "relations";
+                    case FOREIGN_SERVER -> "sequences";
+                    case FUNCTION -> "functions";
+                    case TYPE -> "types";
+                    default -> "schemas";
+                };
+        var role = ddl.view().role(grants.role());
+        var schema = ddl.view().namespace(grants.namespace());
+        return "default privileges on new %s belonging to role %s%s"
+                .formatted(
+                        what,
+                        role == null ? "" : role.name(),
+                        schema == null ? "" : " in schema " + schema.name());
+    }
+
+    void alter(AlterOwnerStmt statement) {
+        int owner = ddl.role(statement.newowner());
+        var names = statement.object().names();
+        if (statement.objectType() == ObjectType.SCHEMA) {
+            var namespace = ddl.view().namespace(names.getFirst());
+            if (namespace == null) {
+                throw DdlErrors.noSchema(names.getFirst());
+            }
+            ddl.permissions().checkOwner(namespace);
+            ddl.permissions().checkNewSchemaOwner(owner);
+            ddl.put(new Namespace(namespace.oid(), namespace.name(), owner));
+            return;
+        }
+        if (statement.objectType() == ObjectType.DATABASE) {
+            DatabaseDdl.get(names.getFirst());
+            throw SqlException.unsupported("ALTER DATABASE … OWNER TO");
+        }
+        var written = statement.object().type();
+        if (statement.objectType() == ObjectType.FUNCTION
+                || statement.objectType() == ObjectType.PROCEDURE
+                || statement.objectType() == ObjectType.ROUTINE) {
+            new AlterRoutine(ddl).give(statement.objectType(), statement.object(), owner);
+            return;
+        }
+        if (written == null) {
+            throw SqlException.unsupported(
+                    "ALTER " + statement.objectType().words() + " … OWNER TO");
+        }
+        var type = new TypeDdl(ddl).get(written.names());
+        if (type != null) {
+            ddl.permissions().checkOwner(type);
+            ddl.permissions().checkNewOwner(owner, type.namespace());
+            ddl.put(withOwner(type, owner));
+            return;
+        }
+        int oid = TypeResolver.resolve(written, ddl.view()).type();
+        var known = ddl.view().type(oid);
+        var relation = known == null ? null : ddl.view().relation(known.relation());
+        if (relation == null) {
+            throw DdlErrors.noType(written.text());
+        }
+        ddl.permissions().checkTypeOwner(oid, relation.owner());
+        ddl.permissions().checkNewOwner(owner, relation.namespace());
+        change(relation, owner);
+    }
+
+    private static UserType withOwner(UserType type, int owner) {
+        return new UserType(
+                type.oid(),
+                type.namespace(),
+                type.name(),
+                type.kind(),
+                owner,
+                type.array(),
+                type.labels(),
+                type.base(),
+                type.baseTypmod(),
+                type.dimensions(),
+                type.collation(),
+                type.isNotNull(),
+                type.defaultText(),
+                type.checks(),
+                type.references());
+    }
+
+    /// The sequences that its columns own go along.
+    void change(Relation relation, int owner) {
+        var draft = new RelationDraft(relation);
+        draft.owner = owner;
+        ddl.put(draft.build());
+        for (var other : List.copyOf(ddl.view().relations())) {
+            var sequence = other.sequence();
+            if (sequence != null && sequence.ownerTable() == relation.oid()) {
+                change(other, owner);
+            }
+        }
+    }
+
+    /// REASSIGN OWNED.
+    void reassign(int from, int to) {
+        var role = ddl.view().role(from);
+        if (role != null && Integer.compareUnsigned(from, CatalogKeys.FIRST_OID) < 0) {
+            throw new SqlException(
+                    SqlState.DEPENDENT_OBJECTS_STILL_EXIST,
+                    "cannot reassign ownership of objects owned by role "
+                            + role.name()
+                            + " because they are required by the database system");
+        }
+        for (var object : List.copyOf(ddl.view().objects())) {
+            switch (object) {
+                case Relation r when r.owner() == from -> {
+                    var draft = new RelationDraft(r);
+                    draft.owner = to;
+                    ddl.put(draft.build());
+                }
+                case Namespace n when n.owner() == from ->
+                        ddl.put(new Namespace(n.oid(), n.name(), to));
+                case UserType t when t.owner() == from -> ddl.put(withOwner(t, to));
+                case Routine f when f.owner() == from -> new AlterRoutine(ddl).give(f, to);
+                default -> {}
+            }
+        }
+    }
+}

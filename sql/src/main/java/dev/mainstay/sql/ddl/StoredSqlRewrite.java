@@ -1,0 +1,265 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Keeps stored SQL right while names change: read with the old names before, written with the new
+/// ones after.
+final class StoredSqlRewrite {
+
+    private final DdlStatement ddl;
+    private final CatalogSnapshot before;
+    private final Map<Integer, Texts> texts = new HashMap<>();
+    private final List<DomainTextRewrite> domains = new ArrayList<>();
+    private final List<RoutineTextRewrite> routines = new ArrayList<>();
+
+    /// One relation's texts, understood. Keys are what [Relation.Reference#dependent] has; the
+    /// parts of an index come in their order, its predicate last.
+    private record Texts(List<Query> definition, Map<Integer, List<Expr>> expressions) {}
+
+    /// @param renamed the relation whose name or columns change; 0 where anything may
+    StoredSqlRewrite(DdlStatement ddl, int renamed) {
+        this(ddl, renamed, false);
+    }
+
+    /// For a table that gets or loses columns: views may name all of them.
+    static StoredSqlRewrite ofViews(DdlStatement ddl, int table) {
+        return new StoredSqlRewrite(ddl, table, true);
+    }
+
+    private StoredSqlRewrite(DdlStatement ddl, int renamed, boolean isOfViews) {
+        this.ddl = ddl;
+        this.before = ddl.view();
+        for (var object : ddl.view().objects()) {
+            if (object instanceof UserType type
+                    && type.kind() == TypeKind.DOMAIN
+                    && (renamed == 0
+                            || type.references().stream()
+                                    .anyMatch(reference -> reference.object() == renamed)
+                            || namesRowType(type.references(), renamed))) {
+                domains.add(new DomainTextRewrite(type, analyzer()));
+            }
+        }
+        for (var routine : ddl.view().routines()) {
+            if (RoutineTextRewrite.concerns(routine)
+                    && (!isOfViews
+                            || namesRelation(routine.references(), renamed)
+                            || namesRowType(routine.references(), renamed))) {
+                routines.add(new RoutineTextRewrite(ddl, routine));
+            }
+        }
+        for (var relation : ddl.view().relations()) {
+            boolean isConcerned =
+                    renamed == 0
+                            ? !relation.references().isEmpty()
+                            : namesRelation(relation.references(), renamed);
+            boolean isOtherView = relation.definition() != null && relation.oid() != renamed;
+            if ((isConcerned && (!isOfViews || isOtherView))
+                    || (relation.oid() != renamed
+                            && namesRowType(relation.references(), renamed))) {
+                texts.put(relation.oid(), read(relation));
+            }
+        }
+    }
+
+    private static boolean namesRelation(List<Relation.Reference> references, int oid) {
+        return references.stream()
+                .anyMatch(used ->
+                        used.object() == oid && used.catalog() == BuiltInObjects.CLASS_RELATION);
+    }
+
+    /// A cast to a table's row type spells out the table's name, and a value for each column.
+    private boolean namesRowType(List<Relation.Reference> references, int table) {
+        for (var reference : references) {
+            var type =
+                    reference.catalog() == BuiltInObjects.CLASS_TYPE
+                            ? before.type(reference.object())
+                            : null;
+            var element = type != null && type.isArray() ? before.type(type.element()) : type;
+            if (element != null && table != 0 && element.relation() == table) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Analyzer analyzer() {
+        return Analyzer.forDefinitions(ddl.analyzer());
+    }
+
+    private Texts read(Relation relation) {
+        var definition = new ArrayList<Query>();
+        if (relation.definition() != null) {
+            definition.add(analyzer().readView(relation));
+        }
+        var expressions = new HashMap<Integer, List<Expr>>();
+        for (var column : relation.columns()) {
+            var value = column.defaultText();
+            if (value != null) {
+                var place =
+                        column.isGenerated()
+                                ? DdlExpressionKind.GENERATED
+                                : DdlExpressionKind.DEFAULT;
+                expressions.put(column.number(), List.of(read(value, relation, place)));
+            }
+        }
+        for (var constraint : relation.constraints()) {
+            var check = constraint.expression();
+            if (check != null) {
+                expressions.put(
+                        constraint.oid(), List.of(read(check, relation, DdlExpressionKind.CHECK)));
+            }
+        }
+        for (var trigger : relation.triggers()) {
+            var condition = trigger.condition();
+            if (condition != null) {
+                var read = analyzer().readTriggerCondition(condition, relation);
+                expressions.put(trigger.oid(), List.of(read));
+            }
+        }
+        relation.indexes().forEach(index -> expressions.put(index.oid(), read(relation, index)));
+        return new Texts(definition, expressions);
+    }
+
+    private List<Expr> read(Relation relation, Index index) {
+        var found = new ArrayList<Expr>();
+        for (var part : index.parts()) {
+            var expression = part.expression();
+            if (expression != null) {
+                found.add(read(expression, relation, DdlExpressionKind.INDEX));
+            }
+        }
+        var predicate = index.predicate();
+        if (predicate != null) {
+            found.add(read(predicate, relation, DdlExpressionKind.INDEX_PREDICATE));
+        }
+        return found;
+    }
+
+    private Expr read(String text, Relation relation, DdlExpressionKind place) {
+        return analyzer().reread(text, relation, place, 0, -1);
+    }
+
+    /// Writes them with the names that hold now.
+    void finish() {
+        for (var words : domains) {
+            var domain = ddl.view().userType(words.oid());
+            var written = domain == null ? null : words.write(domain, deparser());
+            if (written != null && !written.equals(domain)) {
+                ddl.put(written);
+            }
+        }
+        for (var words : routines) {
+            var routine = ddl.view().routine(words.oid());
+            var written = routine == null ? null : words.write(routine, deparser());
+            if (written != null && !written.equals(routine)) {
+                ddl.put(written);
+            }
+        }
+        texts.forEach((oid, known) -> {
+            var relation = ddl.view().relation(oid);
+            if (relation != null) {
+                var draft = new RelationDraft(relation);
+                write(draft, known);
+                if (!isSame(draft.build(), relation)) {
+                    // The texts mean what they meant, so readers and writers may go on.
+                    ddl.locks.lock(relation, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
+                    ddl.put(draft.build());
+                }
+            }
+        });
+    }
+
+    private static boolean isSame(Relation now, Relation before) {
+        return now.columns().equals(before.columns())
+                && now.indexes().equals(before.indexes())
+                && now.constraints().equals(before.constraints())
+                && now.triggers().equals(before.triggers())
+                && String.valueOf(now.definition()).equals(String.valueOf(before.definition()));
+    }
+
+    private void write(RelationDraft draft, Texts known) {
+        var deparser = deparser();
+        var relation = draft.build();
+        for (var query : known.definition) {
+            var names = draft.columns.stream().map(Column::name).toList();
+            draft.definition = deparser.query(query, names);
+        }
+        draft.columns.replaceAll(column -> {
+            var value = known.expressions.get(column.number());
+            if (value == null || column.defaultText() == null) {
+                return column;
+            }
+            var changed = new ColumnDraft(column);
+            changed.defaultText = deparser.expression(value.getFirst(), relation);
+            return changed.build();
+        });
+        draft.constraints.replaceAll(constraint -> {
+            var check = known.expressions.get(constraint.oid());
+            return check == null
+                    ? constraint
+                    : ConstraintDraft.worded(
+                            constraint, deparser.expression(check.getFirst(), relation));
+        });
+        draft.triggers.replaceAll(trigger -> {
+            var condition = known.expressions.get(trigger.oid());
+            return condition == null
+                    ? trigger
+                    : TriggerDdl.worded(
+                            trigger, deparser.triggerCondition(condition.getFirst(), relation));
+        });
+        draft.indexes.replaceAll(index -> {
+            var written =
+                    known.expressions.getOrDefault(index.oid(), List.of()).stream()
+                            .map(e -> deparser.expression(e, relation))
+                            .toList();
+            return written.isEmpty() ? index : withTexts(index, written);
+        });
+    }
+
+    private Deparser deparser() {
+        return Deparser.afterRenaming(before, ddl.view());
+    }
+
+    private static Index withTexts(Index index, List<String> texts) {
+        var parts = new ArrayList<Part>();
+        int next = 0;
+        for (var part : index.parts()) {
+            if (part.expression() == null) {
+                parts.add(part);
+            } else {
+                parts.add(
+                        new Part(
+                                0,
+                                texts.get(next),
+                                part.type(),
+                                part.isDescending(),
+                                part.areNullsFirst(),
+                                part.operatorClass(),
+                                part.collation(),
+                                part.keyVersion()));
+                next++;
+            }
+        }
+        var changed = new IndexDraft(index);
+        changed.parts = parts;
+        changed.predicate = index.predicate() == null ? null : texts.getLast();
+        return changed.build();
+    }
+}

@@ -1,0 +1,249 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.DdlExpressionKind;
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.ExpressionLocations;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.TypeNames;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Turns expressions of DDL into the SQL that descriptors keep, checked and with full names.
+final class StoredSqlWriter {
+
+    private final DdlStatement ddl;
+
+    StoredSqlWriter(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    private static final int TEXT_AND_VALUE = 2003;
+    private static final int VALUE_AND_TEXT = 2004;
+
+    /// An expression as the catalog keeps it.
+    record Stored(String text, Expr expression, CatalogView catalog) {
+
+        /// The columns of the relation that it uses, in their order.
+        List<Integer> columns() {
+            Set<Integer> found = new LinkedHashSet<>();
+            ExprTree.contains(
+                    expression,
+                    part -> {
+                        if (part instanceof Expr.Var column && column.attribute() > 0) {
+                            found.add(column.attribute());
+                        }
+                        return false;
+                    });
+            return found.stream().sorted().toList();
+        }
+
+        boolean isImmutable() {
+            return !ExprTree.contains(expression, this::hasSettings)
+                    && !ExprTree.contains(
+                            expression,
+                            part ->
+                                    function(part) != 0
+                                            && volatility(function(part)) != Volatility.IMMUTABLE
+                                            && !isFixedText(part))
+                    && !ExprTree.contains(expression, this::isStableRowComparison)
+                    && !ExprTree.contains(expression, part -> part instanceof Expr.SqlValue);
+        }
+
+        private boolean isStableRowComparison(Expr part) {
+            return part instanceof Expr.RowCompare rows
+                    && rows.operators().stream()
+                            .anyMatch(operator ->
+                                    volatility(BuiltInOperators.get(operator).function())
+                                            != Volatility.IMMUTABLE);
+        }
+
+        /// Whether it is `text || value` with a value whose text depends on no setting: the
+        /// operator itself cannot know that.
+        private boolean isFixedText(Expr part) {
+            return part instanceof Expr.OperatorCall call
+                    && (call.function() == TEXT_AND_VALUE || call.function() == VALUE_AND_TEXT)
+                    && call.arguments().stream()
+                            .allMatch(argument -> isTextFixed(argument.type(), "out"));
+        }
+
+        /// Whether it goes by way of a text that settings change, such as that of a date.
+        private boolean hasSettings(Expr part) {
+            return part instanceof Expr.CoerceViaText via
+                    && !(isTextFixed(via.argument().type(), "out")
+                            && isTextFixed(via.type(), "in"));
+        }
+
+        private boolean isTextFixed(int oid, String direction) {
+            var type = catalog.type(oid);
+            while (type != null && type.kind() == TypeKind.DOMAIN) {
+                type = catalog.type(type.base());
+            }
+            return type != null && BuiltInProcedures.isTextFixed(type, direction);
+        }
+
+        boolean isVolatile() {
+            return ExprTree.contains(
+                    expression,
+                    part ->
+                            part instanceof Expr.NextValue
+                                    || (function(part) != 0
+                                            && volatility(function(part)) == Volatility.VOLATILE));
+        }
+
+        private Volatility volatility(int function) {
+            return ProcedureCatalog.get(catalog, function).volatility();
+        }
+
+        private static int function(Expr part) {
+            return switch (part) {
+                case Expr.FunctionCall call -> call.function();
+                case Expr.OperatorCall call -> call.function();
+                case Expr.ScalarArrayCall call -> call.function();
+                default -> 0;
+            };
+        }
+
+        /// What else than built-in things it names, for the text called `dependent`.
+        List<Reference> references(int dependent, int relation) {
+            var found = new LinkedHashSet<Reference>();
+            ExprTree.contains(
+                    expression,
+                    part -> {
+                        if (part instanceof Expr.Var column && column.attribute() > 0) {
+                            found.add(
+                                    new Reference(
+                                            dependent,
+                                            BuiltInObjects.CLASS_RELATION,
+                                            relation,
+                                            column.attribute()));
+                        } else if (part instanceof Expr.Const constant
+                                && constant.type() == Oids.REGCLASS
+                                && constant.value() instanceof Long oid) {
+                            found.add(
+                                    new Reference(
+                                            dependent,
+                                            BuiltInObjects.CLASS_RELATION,
+                                            oid.intValue(),
+                                            0));
+                        }
+                        if (QueryReferences.canBeDropped(function(part))) {
+                            found.add(
+                                    new Reference(
+                                            dependent,
+                                            BuiltInObjects.CLASS_PROCEDURE,
+                                            function(part),
+                                            0));
+                        }
+                        if (Integer.compareUnsigned(part.type(), CatalogKeys.FIRST_OID) >= 0) {
+                            found.add(
+                                    new Reference(
+                                            dependent, BuiltInObjects.CLASS_TYPE, part.type(), 0));
+                        }
+                        return false;
+                    });
+            return new ArrayList<>(found);
+        }
+    }
+
+    private Stored stored(Expr expression, @Nullable Relation relation) {
+        var text = Deparser.forStorage(ddl.view()).expression(expression, relation);
+        return new Stored(text, expression, ddl.view());
+    }
+
+    /// A text that a descriptor keeps, over another relation's columns of the same names.
+    Stored again(String text, Relation relation, DdlExpressionKind place) {
+        var expression = new Analyzer(ddl.analyzer()).reread(text, relation, place, 0, -1);
+        return new Stored(text, expression, ddl.view());
+    }
+
+    private Expr analyze(
+            Expression written,
+            @Nullable Relation relation,
+            DdlExpressionKind place,
+            int type,
+            int typmod) {
+        return new Analyzer(ddl.analyzer())
+                .analyzeExpression(written, relation, place, type, typmod);
+    }
+
+    /// A column's default, or with `relation` what a generated column computes.
+    Stored value(Expression written, ColumnDraft column, @Nullable Relation relation) {
+        var place = relation == null ? DdlExpressionKind.DEFAULT : DdlExpressionKind.GENERATED;
+        try {
+            return stored(analyze(written, relation, place, column.type, column.typmod), relation);
+        } catch (SqlException e) {
+            if (e.state() != SqlState.CANNOT_COERCE) {
+                throw e;
+            }
+            int actual = analyze(written, relation, place, 0, -1).type();
+            throw new SqlException(
+                            SqlState.DATATYPE_MISMATCH,
+                            "column \"%s\" is of type %s but default expression is of type %s"
+                                    .formatted(
+                                            column.name, typeName(column.type), typeName(actual)))
+                    .withHint("You will need to rewrite or cast the expression.");
+        }
+    }
+
+    String typeName(int oid) {
+        var type = ddl.view().type(oid);
+        return type == null ? "???" : TypeNames.format(type);
+    }
+
+    /// A condition of a CHECK or of a partial index.
+    Stored condition(Expression written, Relation relation, DdlExpressionKind place) {
+        var expression = analyze(written, relation, place, 0, -1);
+        if (expression.type() == Oids.UNKNOWN || isBoolean(expression.type())) {
+            return stored(analyze(written, relation, place, Oids.BOOL, -1), relation);
+        }
+        throw new SqlException(
+                        SqlState.DATATYPE_MISMATCH,
+                        "argument of %s must be type boolean, not type %s"
+                                .formatted(
+                                        place == DdlExpressionKind.CHECK ? "CHECK" : "WHERE",
+                                        typeName(expression.type())))
+                .at(ExpressionLocations.start(written) + 1);
+    }
+
+    private boolean isBoolean(int oid) {
+        var type = ddl.view().type(oid);
+        while (type != null && type.kind() == TypeKind.DOMAIN) {
+            type = ddl.view().type(type.base());
+        }
+        return type != null && type.oid() == Oids.BOOL;
+    }
+
+    /// The default of a function's parameter.
+    Stored parameter(Expression written, int type) {
+        return stored(analyze(written, null, DdlExpressionKind.DEFAULT, type, -1), null);
+    }
+
+    /// What an index orders.
+    Stored key(Expression written, Relation relation) {
+        return stored(analyze(written, relation, DdlExpressionKind.INDEX, 0, -1), relation);
+    }
+
+    /// USING of ALTER COLUMN … TYPE.
+    Expr transform(Expression written, Relation relation) {
+        return analyze(written, relation, DdlExpressionKind.TRANSFORM, 0, -1);
+    }
+}

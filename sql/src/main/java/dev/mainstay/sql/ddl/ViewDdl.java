@@ -1,0 +1,284 @@
+package dev.mainstay.sql.ddl;
+
+import dev.mainstay.sql.analyze.Analyzer;
+import dev.mainstay.sql.analyze.Collations;
+import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.ast.TableStmt.CreateTableAsStmt;
+import dev.mainstay.sql.ast.TableStmt.RefreshMatViewStmt;
+import dev.mainstay.sql.ast.TableStmt.ViewCheckOption;
+import dev.mainstay.sql.ast.TableStmt.ViewStmt;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.deparse.Deparser;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.Persistence;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.system.TypeStorage;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.TypeNames;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Relations that come from a query: views, materialized views, CREATE TABLE AS.
+final class ViewDdl {
+
+    private final DdlStatement ddl;
+
+    ViewDdl(DdlStatement ddl) {
+        this.ddl = ddl;
+    }
+
+    private Query analyze(PreparableStmt statement, boolean isRun) {
+        var context = ddl.analyzer();
+        return (isRun ? new Analyzer(context) : Analyzer.forDefinitions(context))
+                .analyze(statement);
+    }
+
+    void create(ViewStmt statement) {
+        var query = analyze(statement.query(), false);
+        ddl.locks.lockSources(query);
+        checkNoWritingCte(query, "views must not contain");
+        var columns = columns(query, statement.aliases(), "view");
+        var name = statement.view();
+        if (name.relpersistence() != Persistence.TEMPORARY && usesTemporary(query)) {
+            ddl.notice("view \"" + name.relname() + "\" will be a temporary view");
+            name = name.withPersistence(Persistence.TEMPORARY);
+        }
+        int namespace = ddl.creationNamespace(name);
+        var known = ddl.view().relation(namespace, name.relname());
+        if (statement.replace() && known != null) {
+            replace(known, query, columns, statement);
+            return;
+        }
+        new NameAvailability(ddl).exists(namespace, name.relname(), false);
+        var draft = CreateTable.draft(ddl, namespace, name.relname(), RelationKind.VIEW, false);
+        columns.forEach(column -> draft.columns.add(column.build()));
+        define(draft, query);
+        options(draft, statement);
+        checkOption(draft.options.get("check_option"), query);
+        ddl.put(draft.build());
+    }
+
+    private static void checkNoWritingCte(Query query, String refusal) {
+        if (query.ctes.stream().anyMatch(cte -> cte.query().command != Query.Command.SELECT)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, refusal + " data-modifying statements in WITH");
+        }
+    }
+
+    private boolean usesTemporary(Query query) {
+        return QueryReferences.of(query, ddl.view()).stream()
+                .filter(reference -> reference.catalog() == BuiltInObjects.CLASS_RELATION)
+                .map(reference -> ddl.view().relation(reference.object()))
+                .anyMatch(relation -> relation != null && relation.session() != 0);
+    }
+
+    private static void options(RelationDraft draft, ViewStmt statement) {
+        draft.options = StorageParameters.VIEW.read(statement.options());
+        if (statement.withCheckOption() != ViewCheckOption.NONE) {
+            boolean isLocal = statement.withCheckOption() == ViewCheckOption.LOCAL;
+            if (draft.options.put("check_option", isLocal ? "local" : "cascaded") != null) {
+                throw StorageParameters.repeated("check_option");
+            }
+        }
+    }
+
+    private static void checkOption(@Nullable String value, Query query) {
+        var obstacle = value == null ? null : Analyzer.obstacleToWriting(query);
+        if (obstacle != null) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "WITH CHECK OPTION is supported only on automatically updatable views")
+                    .withHint(obstacle + " are not automatically updatable.");
+        }
+    }
+
+    private void define(RelationDraft draft, Query query) {
+        var names = draft.columns.stream().map(Column::name).toList();
+        draft.definition = Deparser.forStorage(ddl.view()).query(query, names);
+        draft.refer(0, QueryReferences.of(query, ddl.view()));
+    }
+
+    /// The result's columns, under the names that are given.
+    private List<ColumnDraft> columns(Query query, List<String> names, String what) {
+        var columns = new ArrayList<ColumnDraft>();
+        for (var target : query.targets) {
+            if (target.isJunk()) {
+                continue;
+            }
+            int at = columns.size();
+            var name = at < names.size() ? names.get(at) : target.name();
+            if (columns.stream().anyMatch(column -> column.name.equals(name))) {
+                throw new SqlException(
+                        SqlState.DUPLICATE_COLUMN,
+                        "column \"" + name + "\" specified more than once");
+            }
+            var expression = target.expression();
+            int type = expression.type() == Oids.UNKNOWN ? Oids.TEXT : expression.type();
+            var column = new ColumnDraft(at + 1, name, type);
+            column.typmod = expression.typmod();
+            column.collation = collation(query, expression, type);
+            new ColumnTypes(ddl, 0).check(name, type);
+            columns.add(column);
+        }
+        if (names.size() > columns.size()) {
+            throw DdlErrors.syntax(
+                    what.equals("view")
+                            ? "CREATE VIEW specifies more column names than columns"
+                            : "too many column names were specified");
+        }
+        return columns;
+    }
+
+    /// What is a column of a table is compared as there.
+    private int collation(Query query, Expr expression, int type) {
+        if (expression instanceof Expr.Collate collate) {
+            return Collations.find(List.of(collate.collation()), 0);
+        }
+        if (expression instanceof Expr.Var variable
+                && variable.attribute() > 0
+                && query.range.get(variable.entry() - 1) instanceof RangeEntry.Table table) {
+            var relation = ddl.view().relation(table.relation());
+            if (relation != null) {
+                return relation.column(variable.attribute()).collation();
+            }
+        }
+        return TypeStorage.of(type, ddl.view()).collation();
+    }
+
+    private void replace(
+            Relation known, Query query, List<ColumnDraft> columns, ViewStmt statement) {
+        if (known.kind() != RelationKind.VIEW) {
+            throw DdlErrors.wrongKind(known.name(), "a view");
+        }
+        ddl.permissions().checkOwner(new DdlStatement.Found(known, null));
+        ddl.lock(known, TableLockMode.ACCESS_EXCLUSIVE);
+        var draft = new RelationDraft(known);
+        if (columns.size() < draft.columns.size()) {
+            throw DdlErrors.invalidTable("cannot drop columns from view");
+        }
+        for (int i = 0; i < columns.size(); i++) {
+            var column = columns.get(i);
+            if (i < draft.columns.size()) {
+                checkSame(draft.columns.get(i), column);
+            } else {
+                draft.columns.add(column.build());
+            }
+        }
+        define(draft, query);
+        options(draft, statement);
+        checkOption(draft.options.get("check_option"), query);
+        boolean hasNewColumns = columns.size() > known.columns().size();
+        var users = hasNewColumns ? StoredSqlRewrite.ofViews(ddl, known.oid()) : null;
+        ddl.put(draft.build());
+        if (users != null) {
+            users.finish();
+        }
+    }
+
+    private void checkSame(Column old, ColumnDraft now) {
+        if (!old.name().equals(now.name)) {
+            throw DdlErrors.invalidTable(
+                            "cannot change name of view column \"%s\" to \"%s\""
+                                    .formatted(old.name(), now.name))
+                    .withHint(
+                            "Use ALTER VIEW ... RENAME COLUMN ... to change name of view column"
+                                    + " instead.");
+        }
+        if (old.type() != now.type || old.typmod() != now.typmod) {
+            throw DdlErrors.invalidTable(
+                    "cannot change data type of view column \"%s\" from %s to %s"
+                            .formatted(
+                                    old.name(),
+                                    typeName(old.type(), old.typmod()),
+                                    typeName(now.type, now.typmod)));
+        }
+    }
+
+    private String typeName(int oid, int typmod) {
+        var type = ddl.view().type(oid);
+        return type == null ? "???" : TypeNames.format(type, typmod);
+    }
+
+    /// CREATE TABLE AS, SELECT INTO and CREATE MATERIALIZED VIEW. Answers the number of rows, -1
+    /// where there are none to tell of.
+    long create(CreateTableAsStmt statement) {
+        if (!(statement.query() instanceof PreparableStmt select)) {
+            throw SqlException.unsupported("CREATE TABLE AS EXECUTE");
+        }
+        var query = analyze(select, !statement.into().skipData());
+        ddl.locks.lockSources(query);
+        var into = statement.into();
+        var name = into.rel();
+        int namespace = ddl.creationNamespace(name);
+        if (new NameAvailability(ddl).exists(namespace, name.relname(), statement.ifNotExists())) {
+            return -1;
+        }
+        if (statement.objtype() == ObjectType.MATVIEW) {
+            checkNoWritingCte(query, "materialized views must not use");
+        }
+        if (!into.skipData()) {
+            ddl.permissions().check(query);
+        }
+        boolean isView = statement.objtype() == ObjectType.MATVIEW;
+        if (isView && usesTemporary(query)) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "materialized views must not use temporary tables or views");
+        }
+        RelationKind kind = isView ? RelationKind.MATERIALIZED_VIEW : RelationKind.TABLE;
+        var draft =
+                CreateTable.draft(
+                        ddl,
+                        namespace,
+                        name.relname(),
+                        kind,
+                        name.relpersistence() == Persistence.UNLOGGED);
+        columns(query, into.colNames(), "table")
+                .forEach(column -> draft.columns.add(column.build()));
+        draft.options = StorageParameters.TABLE.read(into.options());
+        new OnCommitActions(ddl).remember(draft, into.onCommit());
+        if (isView) {
+            define(draft, query);
+            draft.isPopulated = !into.skipData();
+        }
+        var table = draft.build();
+        ddl.put(table);
+
+        return into.skipData() ? -1 : ddl.rewrite().fill(ddl.work(), table, query);
+    }
+
+    void refresh(RefreshMatViewStmt statement) {
+        var found = ddl.get(statement.relation());
+        if (found.kind() != RelationKind.MATERIALIZED_VIEW) {
+            throw DdlErrors.wrongKind(found.name(), "a materialized view");
+        }
+        ddl.permissions().checkOwner(found);
+        var view = found.relation();
+        if (statement.concurrent() && statement.skipData()) {
+            throw DdlErrors.syntax(
+                    "REFRESH options CONCURRENTLY and WITH NO DATA cannot be used together");
+        }
+        ddl.lock(
+                view,
+                statement.concurrent() ? TableLockMode.EXCLUSIVE : TableLockMode.ACCESS_EXCLUSIVE);
+        var draft = new RelationDraft(view);
+        draft.isPopulated = !statement.skipData();
+        var fresh = new TableRebuild(ddl).empty(view, draft);
+        if (!statement.skipData()) {
+            var query = new Analyzer(ddl.analyzer()).readView(view);
+            ddl.permissions().check(query, view.owner());
+            ddl.backend()
+                    .runRestricted(
+                            view.owner(), () -> ddl.rewrite().fill(ddl.work(), fresh, query));
+        }
+    }
+}

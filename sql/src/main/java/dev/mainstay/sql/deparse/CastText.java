@@ -1,0 +1,37 @@
+package dev.mainstay.sql.deparse;
+
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Expr.Form;
+import org.jspecify.annotations.Nullable;
+
+/// Conversions, whatever makes them: a function, a relabelling, input and output.
+///
+/// @param typmod of the result, -1 for none
+record CastText(Expr argument, int type, int typmod, boolean isImplicit) {
+
+    /// The conversion that the expression is, or null.
+    static @Nullable CastText of(Expr expression) {
+        return switch (expression) {
+            case Expr.FunctionCall e
+                    when e.form() == Form.EXPLICIT_CAST || e.form() == Form.IMPLICIT_CAST ->
+                    of(e.arguments().getFirst(), e, e.form());
+            case Expr.Relabel e -> of(e.argument(), e, e.form());
+            case Expr.CoerceViaText e -> of(e.argument(), e, e.form());
+            case Expr.CoerceArray e -> of(e.argument(), e, e.form());
+            case Expr.CoerceToDomain e -> of(e.argument(), e, e.form());
+            default -> null;
+        };
+    }
+
+    private static CastText of(Expr argument, Expr cast, Form form) {
+        return new CastText(argument, cast.type(), cast.typmod(), form == Form.IMPLICIT_CAST);
+    }
+
+    static Expr withoutImplicit(Expr expression) {
+        var at = expression;
+        for (var cast = of(at); cast != null && cast.isImplicit; cast = of(at)) {
+            at = cast.argument;
+        }
+        return at;
+    }
+}

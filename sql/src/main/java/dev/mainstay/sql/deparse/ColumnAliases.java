@@ -1,0 +1,241 @@
+package dev.mainstay.sql.deparse;
+
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.Query.FromItem;
+import dev.mainstay.sql.query.RangeEntry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The names that the columns of a query's tables have in the text.
+///
+/// Mostly those they have anyway. But columns that USING merges must share one name, whatever
+/// became of their own, and others must not get in its way: then tables are written with a list of
+/// names, as `t(a, b)`.
+final class ColumnAliases {
+
+    private final CurrentNames catalog;
+    private final Query query;
+    private final ColumnOrder order;
+
+    /// By entry and column; null until it is chosen, and for dropped columns.
+    private final List<@Nullable String[]> names = new ArrayList<>();
+
+    /// By entry: whether its names are written behind it.
+    private final boolean[] isListed;
+
+    /// By entry: names that USING of joins around it has taken.
+    private final List<Set<String>> taken = new ArrayList<>();
+
+    /// A merged column that is none of its sources' can be found by its bare name only; then names
+    /// in USING are used once in the query.
+    private final boolean areMergedUnique;
+
+    private final Set<String> merged = new HashSet<>();
+
+    ColumnAliases(CurrentNames catalog, Query query) {
+        this.catalog = catalog;
+        this.query = query;
+        this.isListed = new boolean[query.range.size()];
+        this.order = new ColumnOrder(catalog, query);
+        for (int entry = 1; entry <= query.range.size(); entry++) {
+            names.add(new @Nullable String[order.width(entry)]);
+            taken.add(Set.of());
+        }
+        areMergedUnique = query.range.stream().anyMatch(ColumnAliases::isDangerous);
+        for (var item : query.from) {
+            chooseMerged(item, Set.of());
+        }
+        for (int i = 0; i < query.range.size(); i++) {
+            if (!(query.range.get(i) instanceof RangeEntry.Join)) {
+                choose(i);
+            }
+        }
+        for (int i = 0; i < query.range.size(); i++) {
+            if (query.range.get(i) instanceof RangeEntry.Join join) {
+                chooseOfJoin(i, join);
+            }
+        }
+    }
+
+    /// The column's name; null for one that was dropped.
+    @Nullable String of(int entry, int column) {
+        var ofEntry = names.get(entry - 1);
+        return column <= ofEntry.length ? ofEntry[column - 1] : null;
+    }
+
+    /// The names to write behind the entry; empty for none.
+    List<String> list(int entry) {
+        var list = new ArrayList<String>();
+        if (isListed[entry - 1]) {
+            for (var column : order.of(entry)) {
+                list.add(String.valueOf(of(entry, column.slot() + 1)));
+            }
+        }
+        return list;
+    }
+
+    private static boolean isDangerous(RangeEntry entry) {
+        if (entry instanceof RangeEntry.Join join) {
+            for (int i = 0; i < join.mergedColumns(); i++) {
+                if (!(join.expressions().get(i) instanceof Expr.Var)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private void chooseMerged(FromItem item, Set<String> outer) {
+        if (!(item instanceof FromItem.Join join)) {
+            taken.set(((FromItem.Entry) item).entry() - 1, outer);
+            return;
+        }
+        var inner = outer;
+        if (join.entry() != 0
+                && query.range.get(join.entry() - 1) instanceof RangeEntry.Join entry
+                && entry.mergedColumns() > 0) {
+            inner = new HashSet<>(outer);
+            var ofJoin = names.get(join.entry() - 1);
+            for (int i = 0; i < entry.mergedColumns(); i++) {
+                var name = ofJoin[i];
+                if (name == null) {
+                    name = unique(entry.columns().get(i), join.entry() - 1);
+                    merged.add(name);
+                    ofJoin[i] = name;
+                }
+                inner.add(name);
+                for (var source : sources(join, i)) {
+                    push(source, name);
+                }
+            }
+        }
+        chooseMerged(join.left(), inner);
+        chooseMerged(join.right(), inner);
+    }
+
+    /// The two columns that USING compares for merged column `number` (from 0).
+    static List<Expr.Var> sources(FromItem.Join join, int number) {
+        var comparison = join.condition();
+        if (comparison instanceof Expr.Bool all && all.kind() == Expr.BoolKind.AND) {
+            comparison = all.arguments().get(number);
+        }
+        var found = new ArrayList<Expr.Var>();
+        if (comparison instanceof Expr.OperatorCall call) {
+            for (var argument : call.arguments()) {
+                if (CastText.withoutImplicit(argument) instanceof Expr.Var variable) {
+                    found.add(variable);
+                }
+            }
+        }
+        return found;
+    }
+
+    private void push(Expr.Var column, String name) {
+        if (column.attribute() > 0) {
+            names.get(column.entry() - 1)[column.attribute() - 1] = name;
+        }
+        for (int i = 0; i < query.range.size(); i++) {
+            if (query.range.get(i) instanceof RangeEntry.Join join) {
+                for (int j = 0; j < join.mergedColumns(); j++) {
+                    if (join.expressions().get(j) instanceof Expr.Var source
+                            && source.entry() == column.entry()
+                            && source.attribute() == column.attribute()
+                            && names.get(i)[j] == null) {
+                        names.get(i)[j] = name;
+                    }
+                }
+            }
+        }
+    }
+
+    private String unique(String name, int entry) {
+        var candidate = name;
+        for (int i = 1; isTaken(candidate, entry); i++) {
+            candidate = name + "_" + i;
+        }
+        return candidate;
+    }
+
+    private boolean isTaken(String name, int entry) {
+        if ((areMergedUnique && merged.contains(name)) || taken.get(entry).contains(name)) {
+            return true;
+        }
+        for (var other : names.get(entry)) {
+            if (name.equals(other)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void choose(int entry) {
+        var range = query.range.get(entry);
+        var real = realNames(range);
+        var ofEntry = names.get(entry);
+        boolean isChanged = false;
+        for (var column : oldFirst(entry)) {
+            int i = column.slot();
+            var own = real == null || i >= real.size() ? column.name() : real.get(i);
+            if (ofEntry[i] == null) {
+                ofEntry[i] = unique(isAlias(range, i) ? range.columns().get(i) : own, entry);
+            }
+            isChanged |= !own.equals(ofEntry[i]);
+        }
+        isListed[entry] = isChanged || range instanceof RangeEntry.Function;
+    }
+
+    /// An entry's columns with the new ones last, so that the old ones keep their names.
+    private List<ColumnOrder.Column> oldFirst(int entry) {
+        return order.of(entry + 1).stream()
+                .sorted(Comparator.comparingInt(ColumnOrder.Column::slot))
+                .toList();
+    }
+
+    /// The names that the columns of a subquery or of VALUES have without an alias; else null.
+    private static @Nullable List<String> realNames(RangeEntry entry) {
+        return switch (entry) {
+            case RangeEntry.Subquery e when e.view() == 0 -> QueryText.names(e.query());
+            case RangeEntry.Values e -> {
+                var numbered = new ArrayList<String>();
+                for (int i = 1; i <= e.columns().size(); i++) {
+                    numbered.add("column" + i);
+                }
+                yield numbered;
+            }
+            default -> null;
+        };
+    }
+
+    /// Whether the query gives the column this name, and not the table.
+    private boolean isAlias(RangeEntry entry, int column) {
+        if (column >= entry.columns().size()) {
+            return false;
+        }
+        int relation = DeparseLevel.relation(entry);
+        var before = relation == 0 ? null : catalog.before(relation);
+        return before == null
+                || column >= before.columns().size()
+                || !before.columns().get(column).name().equals(entry.columns().get(column));
+    }
+
+    private void chooseOfJoin(int entry, RangeEntry.Join join) {
+        var ofJoin = names.get(entry);
+        boolean isNamed = !DeparseLevel.isUnnamed(join);
+        for (var column : oldFirst(entry)) {
+            int i = column.slot();
+            var input = column.input();
+            if (input == null) {
+                continue;
+            }
+            var own = String.valueOf(of(input.entry(), input.slot() + 1));
+            var wanted = i < join.columns().size() ? join.columns().get(i) : own;
+            ofJoin[i] = isNamed ? unique(wanted, entry) : own;
+            isListed[entry] |= isNamed && !own.equals(ofJoin[i]);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package dev.mainstay.sql.deparse;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A query among those around it, and the names that its tables and columns have in the text.
+final class DeparseLevel {
+
+    final Query query;
+    final @Nullable DeparseLevel parent;
+
+    /// By entry; null for a join without an alias.
+    private final List<@Nullable String> tables = new ArrayList<>();
+
+    private final ColumnAliases columns;
+
+    /// Joins with an alias inside of which the writer is: there the names inside count.
+    final Set<Integer> openJoins = new HashSet<>();
+
+    /// @param reserved names that no table gets
+    DeparseLevel(
+            CurrentNames names, Query query, @Nullable DeparseLevel parent, List<String> reserved) {
+        this.query = query;
+        this.parent = parent;
+        var taken = new HashSet<@Nullable String>(reserved);
+        for (var at = parent; at != null; at = at.parent) {
+            taken.addAll(at.tables);
+        }
+        for (var entry : query.range) {
+            tables.add(unique(tableName(names, entry), taken));
+        }
+        columns = new ColumnAliases(names, query);
+    }
+
+    /// One table, whose columns an expression uses.
+    static DeparseLevel of(CurrentNames names, Relation relation) {
+        return of(names, relation, relation.name());
+    }
+
+    /// The rows that a trigger knows.
+    static DeparseLevel ofTrigger(CurrentNames names, Relation relation) {
+        return of(names, relation, "old", "new");
+    }
+
+    private static DeparseLevel of(CurrentNames names, Relation relation, String... aliases) {
+        var query = new Query();
+        var columns = new ArrayList<String>();
+        var types = new ArrayList<Integer>();
+        var typmods = new ArrayList<Integer>();
+        for (var column : relation.columns()) {
+            columns.add(column.isDropped() ? "" : column.name());
+            types.add(column.type());
+            typmods.add(column.typmod());
+        }
+        for (var alias : aliases) {
+            query.range.add(
+                    new RangeEntry.Table(
+                            relation.oid(), false, alias, columns, types, typmods, true));
+        }
+        return new DeparseLevel(names, query, null, List.of());
+    }
+
+    private static @Nullable String tableName(CurrentNames names, RangeEntry entry) {
+        int relation = relation(entry);
+        if (relation != 0) {
+            var before = names.before(relation);
+            return before == null || !before.name().equals(entry.alias())
+                    ? entry.alias()
+                    : names.relation(relation).name();
+        }
+        return isUnnamed(entry) ? null : entry.alias();
+    }
+
+    /// The table or view behind an entry, or 0.
+    static int relation(RangeEntry entry) {
+        return switch (entry) {
+            case RangeEntry.Table e -> e.relation();
+            case RangeEntry.Subquery e -> e.view();
+            default -> 0;
+        };
+    }
+
+    static boolean isUnnamed(RangeEntry entry) {
+        return entry instanceof RangeEntry.Join join && join.alias().equals("unnamed_join");
+    }
+
+    private static @Nullable String unique(@Nullable String name, Set<@Nullable String> taken) {
+        if (name == null || taken.add(name)) {
+            return name;
+        }
+        for (int i = 1; ; i++) {
+            if (taken.add(name + "_" + i)) {
+                return name + "_" + i;
+            }
+        }
+    }
+
+    RangeEntry entry(int number) {
+        return query.range.get(number - 1);
+    }
+
+    @Nullable String table(int entry) {
+        return tables.get(entry - 1);
+    }
+
+    ColumnAliases columns() {
+        return columns;
+    }
+}

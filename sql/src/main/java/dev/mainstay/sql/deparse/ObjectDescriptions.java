@@ -1,0 +1,144 @@
+package dev.mainstay.sql.deparse;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.system.ObjectDependencies;
+import java.util.ArrayList;
+
+/// Objects in words, as messages and `pg_describe_object` have them: `column id of table orders`.
+public final class ObjectDescriptions {
+
+    private final CatalogView catalog;
+    private final ObjectNameText names;
+
+    public ObjectDescriptions(CatalogView catalog) {
+        this.catalog = catalog;
+        this.names = new ObjectNameText(catalog, false);
+    }
+
+    public String of(ObjectAddress node) {
+        int oid = node.object();
+        return switch (node.catalog()) {
+            case BuiltInObjects.CLASS_RELATION ->
+                    node.column() == 0 ? relation(oid) : column(oid, node.column());
+            case BuiltInObjects.CLASS_TYPE -> "type " + names.type(oid, -1);
+            case BuiltInObjects.CLASS_NAMESPACE -> "schema " + names.schema(oid);
+            case BuiltInObjects.CLASS_CONSTRAINT -> constraint(oid);
+            case BuiltInObjects.CLASS_TRIGGER -> trigger(oid);
+            case BuiltInObjects.CLASS_ROLE -> {
+                var role = catalog.role(oid);
+                yield "role " + (role == null ? oid : role.name());
+            }
+            case BuiltInObjects.CLASS_DATABASE -> "database " + BuiltInObjects.DATABASE_NAME;
+            case ObjectDependencies.CLASS_DEFAULT -> columnDefault(oid);
+            case ObjectDependencies.CLASS_RULE -> rule(oid);
+            case BuiltInObjects.CLASS_PROCEDURE -> procedure(oid);
+            case BuiltInObjects.CLASS_EXTENSION -> "extension " + extension(oid);
+            default -> "object " + Integer.toUnsignedString(oid);
+        };
+    }
+
+    private String relation(int oid) {
+        var relation = catalog.relation(oid);
+        return relation == null
+                ? "index " + names.relation(oid)
+                : kind(relation) + " " + names.relation(relation);
+    }
+
+    /// A relation's kind as messages call it.
+    public static String kind(Relation relation) {
+        return switch (relation.kind()) {
+            case VIEW -> "view";
+            case MATERIALIZED_VIEW -> "materialized view";
+            case SEQUENCE -> "sequence";
+            case COMPOSITE_TYPE -> "composite type";
+            case TABLE, INDEX, PARTITIONED_TABLE -> "table";
+        };
+    }
+
+    private String column(int oid, int number) {
+        var relation = catalog.relation(oid);
+        return relation == null
+                ? "column " + number + " of " + relation(oid)
+                : "column " + relation.column(number).name() + " of " + relation(oid);
+    }
+
+    private String constraint(int oid) {
+        for (var object : catalog.objects()) {
+            if (object instanceof Relation relation) {
+                for (var constraint : relation.constraints()) {
+                    if (constraint.oid() == oid) {
+                        return "constraint "
+                                + constraint.name()
+                                + " on "
+                                + relation(relation.oid());
+                    }
+                }
+            } else if (object instanceof UserType type) {
+                for (var check : type.checks()) {
+                    if (check.oid() == oid) {
+                        return "constraint " + check.name();
+                    }
+                }
+            }
+        }
+        return "constraint " + Integer.toUnsignedString(oid);
+    }
+
+    private String trigger(int oid) {
+        for (var relation : catalog.relations()) {
+            for (var trigger : relation.triggers()) {
+                if (trigger.oid() == oid) {
+                    return "trigger " + trigger.name() + " on " + relation(relation.oid());
+                }
+            }
+        }
+        return "trigger " + Integer.toUnsignedString(oid);
+    }
+
+    private String columnDefault(int oid) {
+        for (var relation : catalog.relations()) {
+            for (var column : relation.columns()) {
+                if (ObjectDependencies.columnDefault(relation, column.number()).object() == oid) {
+                    return "default value for " + column(relation.oid(), column.number());
+                }
+            }
+        }
+        return "default value";
+    }
+
+    private String rule(int oid) {
+        for (var relation : catalog.relations()) {
+            if (ObjectDependencies.rule(relation).object() == oid) {
+                return "rule _RETURN on " + relation(relation.oid());
+            }
+        }
+        return "rule";
+    }
+
+    private String extension(int oid) {
+        for (var object : catalog.objects()) {
+            if (object instanceof Extension extension && extension.oid() == oid) {
+                return extension.name();
+            }
+        }
+        return Integer.toUnsignedString(oid);
+    }
+
+    private String procedure(int oid) {
+        var procedure = ProcedureCatalog.of(catalog, oid);
+        if (procedure == null) {
+            return "function " + Integer.toUnsignedString(oid);
+        }
+        var types = new ArrayList<String>();
+        for (int type : procedure.argumentTypes()) {
+            types.add(names.type(type, -1));
+        }
+        return "function " + names.procedure(procedure) + "(" + String.join(",", types) + ")";
+    }
+}

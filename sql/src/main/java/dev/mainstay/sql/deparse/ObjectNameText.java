@@ -1,0 +1,113 @@
+package dev.mainstay.sql.deparse;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TypeNames;
+import org.jspecify.annotations.Nullable;
+
+/// Names of objects as SQL text needs them: with their schema wherever the search path would not
+/// find them, or, for texts that are stored, wherever they are not in `pg_catalog`.
+public final class ObjectNameText {
+
+    private static final int PG_CATALOG = 11;
+
+    private final CatalogView catalog;
+    private final boolean isForStorage;
+
+    /// @param isForStorage names must mean the same whatever the search path
+    public ObjectNameText(CatalogView catalog, boolean isForStorage) {
+        this.catalog = catalog;
+        this.isForStorage = isForStorage;
+    }
+
+    public CatalogView catalog() {
+        return catalog;
+    }
+
+    /// A relation or an index.
+    public String relation(int oid) {
+        var relation = catalog.relation(oid);
+        if (relation != null) {
+            return relation(relation);
+        }
+        var table = catalog.tableOfIndex(oid);
+        var index = table == null ? null : table.index(oid);
+        return table == null || index == null
+                ? Integer.toUnsignedString(oid)
+                : qualified(
+                        table.namespace(),
+                        index.name(),
+                        isVisible(table.namespace(), index.name()));
+    }
+
+    public String relation(Relation relation) {
+        return qualified(
+                relation.namespace(),
+                relation.name(),
+                isVisible(relation.namespace(), relation.name()));
+    }
+
+    /// Whether the search path finds this relation or index under its mere name.
+    public boolean isVisible(int namespace, String name) {
+        for (int searched : catalog.searchPath()) {
+            if (catalog.relation(searched, name) != null
+                    || catalog.tableOfIndex(searched, name) != null) {
+                return searched == namespace;
+            }
+        }
+        return false;
+    }
+
+    public boolean isVisible(PgType type) {
+        for (int searched : catalog.searchPath()) {
+            if (catalog.type(searched, type.name()) != null) {
+                return searched == type.namespace();
+            }
+        }
+        return false;
+    }
+
+    public String procedure(Procedure procedure) {
+        return procedure(Extensions.namespace(procedure, catalog), procedure.name());
+    }
+
+    public String procedure(int namespace, String name) {
+        return qualified(namespace, name, catalog.searchPath().contains(namespace));
+    }
+
+    private String qualified(int namespace, String name, boolean isVisible) {
+        boolean isPlain = isForStorage ? namespace == PG_CATALOG : isVisible;
+        return isPlain ? SqlQuoting.quote(name) : schema(namespace) + "." + SqlQuoting.quote(name);
+    }
+
+    /// The quoted name of a schema.
+    public String schema(int namespace) {
+        var schema = catalog.namespace(namespace);
+        return schema == null
+                ? Integer.toUnsignedString(namespace)
+                : SqlQuoting.quote(schema.name());
+    }
+
+    /// As `format_type` shows it.
+    public String type(int oid, int typmod) {
+        var type = catalog.type(oid);
+        return type == null ? "???" : type(type, typmod);
+    }
+
+    private String type(PgType type, int typmod) {
+        var element = element(type);
+        if (element != null) {
+            return type(element, typmod) + "[]";
+        }
+        return type.namespace() == PG_CATALOG
+                ? TypeNames.format(type, typmod)
+                : qualified(type.namespace(), type.name(), isVisible(type));
+    }
+
+    private @Nullable PgType element(PgType type) {
+        return type.isArray() ? catalog.type(type.element()) : null;
+    }
+}

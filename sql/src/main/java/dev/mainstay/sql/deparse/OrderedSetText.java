@@ -1,0 +1,25 @@
+package dev.mainstay.sql.deparse;
+
+import dev.mainstay.sql.seed.Seed;
+import java.util.HashSet;
+import java.util.Set;
+
+/// The aggregates that are called with WITHIN GROUP.
+final class OrderedSetText {
+
+    private static final Set<Integer> ALL = new HashSet<>();
+
+    static {
+        for (var row : Seed.of("pg_aggregate").rows()) {
+            if (row.letter("aggkind") != 'n') {
+                ALL.add(row.oid("aggfnoid"));
+            }
+        }
+    }
+
+    private OrderedSetText() {}
+
+    static boolean isOne(int function) {
+        return ALL.contains(function);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.mainstay.sql.execute;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.GrowthCheck;
+
+/// What one statement may keep on the heap. A step that sorts or hashes holds [#work] bytes and
+/// then goes on in files; what cannot do that reserves here, up to a ceiling for all of them.
+public final class StatementMemory {
+
+    private static final long KILOBYTE = 1024;
+
+    private final long work;
+    private final long ceiling;
+    private final GrowthCheck reserved = new GrowthCheck();
+
+    /// @param work in bytes, as `work_mem`
+    /// @param ceiling in bytes, for the whole statement
+    public StatementMemory(long work, long ceiling) {
+        this.work = work;
+        this.ceiling = ceiling;
+    }
+
+    /// By the setting `work_mem` as SHOW prints it. A statement may take an eighth of the heap.
+    public static StatementMemory of(String workMem) {
+        return new StatementMemory(bytes(workMem), Runtime.getRuntime().maxMemory() / 8);
+    }
+
+    public long work() {
+        return work;
+    }
+
+    public void reserve(long bytes) {
+        if (reserved.bytes() + bytes > ceiling) {
+            throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
+                    .withDetail(
+                            "The statement needs more than the "
+                                    + ceiling / KILOBYTE
+                                    + " kB that one statement may take.");
+        }
+        reserved.add(bytes);
+    }
+
+    public void release(long bytes) {
+        reserved.remove(bytes);
+    }
+
+    private static long bytes(String setting) {
+        int digits = 0;
+        while (digits < setting.length() && Character.isDigit(setting.charAt(digits))) {
+            digits++;
+        }
+        long number = Long.parseLong(setting.substring(0, digits));
+        return switch (setting.substring(digits).strip()) {
+            case "B" -> number;
+            case "MB" -> number * KILOBYTE * KILOBYTE;
+            case "GB" -> number * KILOBYTE * KILOBYTE * KILOBYTE;
+            case "TB" -> number * KILOBYTE * KILOBYTE * KILOBYTE * KILOBYTE;
+            default -> number * KILOBYTE;
+        };
+    }
+}

@@ -1,0 +1,83 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.type.PgArray;
+import org.jspecify.annotations.Nullable;
+
+/// Elements and slices of arrays by their subscripts. What lies outside is NULL or empty, never an
+/// error.
+final class ArrayAccess {
+
+    private ArrayAccess() {}
+
+    static @Nullable Object element(PgArray array, int[] places) {
+        int offset = offset(array, places);
+        return offset < 0 ? null : array.elements()[offset];
+    }
+
+    /// Where an element stands in row-major order, or -1 if there is none.
+    static int offset(PgArray array, int[] places) {
+        if (places.length != array.dimensions()) {
+            return -1;
+        }
+        int offset = 0;
+        for (int i = 0; i < places.length; i++) {
+            int length = array.lengths()[i];
+            long place = (long) places[i] - array.lowerBounds()[i];
+            if (place < 0 || place >= length) {
+                return -1;
+            }
+            offset = offset * length + (int) place;
+        }
+        return offset;
+    }
+
+    /// The part between the bounds, both included, where a null one is the array's own. Dimensions
+    /// without a subscript are taken whole. Its own bounds begin at 1.
+    static PgArray slice(PgArray array, @Nullable Integer[] lower, @Nullable Integer[] upper) {
+        int dimensions = array.dimensions();
+        if (dimensions < upper.length || dimensions == 0) {
+            return PgArray.of(array.elementType());
+        }
+        var starts = new int[dimensions];
+        var lengths = new int[dimensions];
+        var ones = new int[dimensions];
+        int count = 1;
+        for (int i = 0; i < dimensions; i++) {
+            int first = array.lowerBounds()[i];
+            int last = first + array.lengths()[i] - 1;
+            int from = Math.max(bound(lower, i, first), first);
+            int to = Math.min(bound(upper, i, last), last);
+            if (from > to) {
+                return PgArray.of(array.elementType());
+            }
+            starts[i] = from - first;
+            lengths[i] = to - from + 1;
+            ones[i] = 1;
+            count *= lengths[i];
+        }
+        @Nullable Object[] elements = new @Nullable Object[count];
+        for (int i = 0; i < count; i++) {
+            elements[i] = array.elements()[source(i, starts, lengths, array.lengths())];
+        }
+        return new PgArray(array.elementType(), lengths, ones, elements);
+    }
+
+    /// A bound of a slice, or the array's own where none was given.
+    static int bound(@Nullable Integer[] bounds, int dimension, int own) {
+        var given = dimension < bounds.length ? bounds[dimension] : null;
+        return given == null ? own : given;
+    }
+
+    /// Where the n-th element of a slice stands in the array around it.
+    static int source(int number, int[] starts, int[] lengths, int[] outerLengths) {
+        int offset = 0;
+        int scale = 1;
+        int rest = number;
+        for (int i = lengths.length - 1; i >= 0; i--) {
+            offset += (starts[i] + rest % lengths[i]) * scale;
+            rest /= lengths[i];
+            scale *= outerLengths[i];
+        }
+        return offset;
+    }
+}

@@ -1,0 +1,149 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.PgArray;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Arrays with an element or a slice replaced. Those of one dimension grow as needed, with nulls in
+/// between.
+final class ArrayAssignment {
+
+    static final int MAX_LENGTH = 134_217_727;
+
+    private ArrayAssignment() {}
+
+    static PgArray element(PgArray array, int[] places, @Nullable Object value) {
+        if (array.dimensions() == 0) {
+            var lengths = new int[places.length];
+            Arrays.fill(lengths, 1);
+            return new PgArray(
+                    array.elementType(), lengths, places.clone(), new @Nullable Object[] {value});
+        }
+        if (array.dimensions() != places.length) {
+            throw wrongNumber();
+        }
+        var wide = places.length == 1 ? widen(array, places[0], places[0]) : array;
+        int offset = ArrayAccess.offset(wide, places);
+        if (offset < 0) {
+            throw error("array subscript out of range");
+        }
+        @Nullable Object[] elements = wide.elements().clone();
+        elements[offset] = value;
+        return new PgArray(array.elementType(), wide.lengths(), wide.lowerBounds(), elements);
+    }
+
+    static PgArray slice(
+            PgArray array, @Nullable Integer[] lower, @Nullable Integer[] upper, PgArray source) {
+        if (array.dimensions() == 0) {
+            return fresh(array, lower, upper, source);
+        }
+        int dimensions = array.dimensions();
+        if (dimensions < upper.length) {
+            throw wrongNumber();
+        }
+        var from = array.lowerBounds().clone();
+        var to = new int[dimensions];
+        for (int i = 0; i < dimensions; i++) {
+            to[i] = from[i] + array.lengths()[i] - 1;
+            if (i < upper.length) {
+                from[i] = ArrayAccess.bound(lower, i, from[i]);
+                to[i] = ArrayAccess.bound(upper, i, to[i]);
+                if (from[i] > to[i]) {
+                    throw error("upper bound cannot be less than lower bound");
+                }
+            }
+        }
+        var wide = dimensions == 1 ? widen(array, from[0], to[0]) : array;
+        return replace(wide, from, to, source);
+    }
+
+    private static PgArray replace(PgArray array, int[] from, int[] to, PgArray source) {
+        var starts = new int[from.length];
+        var lengths = new int[from.length];
+        int count = 1;
+        for (int i = 0; i < from.length; i++) {
+            starts[i] = from[i] - array.lowerBounds()[i];
+            lengths[i] = to[i] - from[i] + 1;
+            if (starts[i] < 0 || starts[i] + lengths[i] > array.lengths()[i]) {
+                throw error("array subscript out of range");
+            }
+            count *= lengths[i];
+        }
+        if (count > source.elements().length) {
+            throw error("source array too small");
+        }
+        @Nullable Object[] elements = array.elements().clone();
+        for (int i = 0; i < count; i++) {
+            elements[ArrayAccess.source(i, starts, lengths, array.lengths())] =
+                    source.elements()[i];
+        }
+        return new PgArray(array.elementType(), array.lengths(), array.lowerBounds(), elements);
+    }
+
+    /// A slice of an empty array says by its bounds what the new array is like.
+    private static PgArray fresh(
+            PgArray array, @Nullable Integer[] lower, @Nullable Integer[] upper, PgArray source) {
+        var lengths = new int[upper.length];
+        var lowerBounds = new int[upper.length];
+        long count = 1;
+        for (int i = 0; i < upper.length; i++) {
+            var from = lower[i];
+            var to = upper[i];
+            if (from == null || to == null) {
+                throw error("array slice subscript must provide both boundaries")
+                        .withDetail(
+                                "When assigning to a slice of an empty array value, slice"
+                                        + " boundaries must be fully specified.");
+            }
+            if (from > to) {
+                throw error("upper bound cannot be less than lower bound");
+            }
+            lengths[i] = check((long) to - from + 1);
+            lowerBounds[i] = from;
+            count *= lengths[i];
+        }
+        if (count > source.elements().length) {
+            throw error("source array too small");
+        }
+        return new PgArray(
+                array.elementType(),
+                lengths,
+                lowerBounds,
+                Arrays.copyOf(source.elements(), (int) count));
+    }
+
+    /// The same array of one dimension, made long enough for places `from` to `to`.
+    private static PgArray widen(PgArray array, int from, int to) {
+        int first = array.lowerBounds()[0];
+        int length = array.lengths()[0];
+        int before = check(Math.max(0, (long) first - from));
+        int after = check(Math.max(0, (long) to - ((long) first + length - 1)));
+        if (before == 0 && after == 0) {
+            return array;
+        }
+        int wide = check((long) before + length + after);
+        @Nullable Object[] elements = new @Nullable Object[wide];
+        System.arraycopy(array.elements(), 0, elements, before, length);
+        return new PgArray(
+                array.elementType(), new int[] {wide}, new int[] {first - before}, elements);
+    }
+
+    private static int check(long length) {
+        if (length > MAX_LENGTH) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "array size exceeds the maximum allowed (" + MAX_LENGTH + ")");
+        }
+        return (int) length;
+    }
+
+    private static SqlException wrongNumber() {
+        return error("wrong number of array subscripts");
+    }
+
+    private static SqlException error(String message) {
+        return new SqlException(SqlState.ARRAY_ELEMENT_ERROR, message);
+    }
+}

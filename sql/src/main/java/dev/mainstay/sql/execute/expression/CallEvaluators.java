@@ -1,0 +1,274 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.Fn;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Bytes;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Calls of functions and operators.
+final class CallEvaluators {
+
+    private CallEvaluators() {}
+
+    static Evaluator function(Expr.FunctionCall call, ExpressionCompiler compiler) {
+        var procedure = ProcedureCatalog.get(compiler.execution.catalog(), call.function());
+        if (call.returnsSet()) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "set-valued function called in context that cannot accept a set")
+                    .at(call.location());
+        }
+        var arguments = compiler.compile(call.arguments());
+        var types = types(call.arguments(), compiler);
+        if (call.isVariadic() && procedure.variadic() == Oids.ANY) {
+            return general(procedure, compiler.call(types, call.type(), true), arguments);
+        }
+        return call(procedure, types, call.type(), arguments, compiler);
+    }
+
+    static Evaluator operator(Expr.OperatorCall call, ExpressionCompiler compiler) {
+        var arguments = compiler.compile(call.arguments());
+        var types = types(call.arguments(), compiler);
+        var procedure = BuiltInProcedures.get(call.function());
+        return switch (call.kind()) {
+            case IS_DISTINCT_FROM -> distinct(arguments, types, procedure, compiler);
+            case NULLIF -> nullIf(arguments, types, procedure, compiler);
+            case PLAIN -> call(procedure, types, call.type(), arguments, compiler);
+        };
+    }
+
+    /// A function of two arguments, called on whatever these give.
+    static Evaluator binary(
+            int function,
+            int type,
+            PgType left,
+            PgType right,
+            Evaluator[] both,
+            ExpressionCompiler in) {
+        return call(BuiltInProcedures.get(function), List.of(left, right), type, both, in);
+    }
+
+    private static Evaluator call(
+            Procedure procedure,
+            List<PgType> types,
+            int type,
+            Evaluator[] arguments,
+            ExpressionCompiler compiler) {
+        if (arguments.length == 2) {
+            var fast = FastOperators.of(procedure.source(), arguments[0], arguments[1]);
+            if (fast != null) {
+                return fast;
+            }
+        }
+        var call = compiler.call(types, type);
+        var compiled = general(procedure, call, arguments);
+        return isConstant(procedure, arguments, compiler) ? new LazyConstant(compiled) : compiled;
+    }
+
+    /// Whether the result is the same as long as the statement runs. A setting may change.
+    private static boolean isConstant(
+            Procedure procedure, Evaluator[] arguments, ExpressionCompiler compiler) {
+        boolean isStable = procedure.volatility() == Volatility.STABLE;
+        if (procedure.volatility() == Volatility.VOLATILE
+                || (isStable && compiler.execution.areArgumentsVariable())
+                || procedure.source().startsWith("show_config")) {
+            return false;
+        }
+        for (var argument : arguments) {
+            if (!(argument instanceof ConstantEvaluator || argument instanceof LazyConstant)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Evaluator general(Procedure procedure, CallSite call, Evaluator[] arguments) {
+        boolean isStrict = procedure.isStrict();
+        return switch (procedure.implementation()) {
+            case null -> missing(procedure, call, isStrict ? arguments : new Evaluator[0]);
+            case Fn.Zero f -> (_, _) -> counted(f.call(call));
+            case Fn.One f -> one(f, call, isStrict, arguments[0]);
+            case Fn.Two f -> two(f, call, isStrict, arguments[0], arguments[1]);
+            case Fn.Many f -> many(f, call, isStrict, arguments);
+            case Fn.Rows _ -> throw new AssertionError("a set from " + procedure.name());
+        };
+    }
+
+    /// A large value: there must be room for another one of its size.
+    static @Nullable Object counted(@Nullable Object value) {
+        Interrupts.check();
+        if (value instanceof String text) {
+            if (text.length() >= NodeHeap.LARGE) {
+                NodeHeap.OF_PROCESS.need(text.length());
+            }
+        } else if (value instanceof Bytes bytes && bytes.length() >= NodeHeap.LARGE) {
+            NodeHeap.OF_PROCESS.need(bytes.length());
+        }
+        return value;
+    }
+
+    private static Evaluator one(Fn.One f, CallSite call, boolean isStrict, Evaluator a) {
+        if (!isStrict) {
+            return (left, right) -> counted(f.call(call, a.value(left, right)));
+        }
+        return (left, right) -> {
+            var x = a.value(left, right);
+            return x == null ? null : counted(f.call(call, x));
+        };
+    }
+
+    private static Evaluator two(
+            Fn.Two f, CallSite call, boolean isStrict, Evaluator a, Evaluator b) {
+        if (!isStrict) {
+            return (left, right) ->
+                    counted(f.call(call, a.value(left, right), b.value(left, right)));
+        }
+        return (left, right) -> {
+            var x = a.value(left, right);
+            if (x == null) {
+                return null;
+            }
+            var y = b.value(left, right);
+            return y == null ? null : counted(f.call(call, x, y));
+        };
+    }
+
+    private static Evaluator many(
+            Fn.Many f, CallSite call, boolean isStrict, Evaluator[] arguments) {
+        return (left, right) -> {
+            var values = values(arguments, isStrict, left, right);
+            return values == null ? null : counted(f.call(call, values));
+        };
+    }
+
+    /// The arguments of a call, or null if it is strict and one of them is.
+    static @Nullable Object @Nullable [] values(
+            Evaluator[] arguments,
+            boolean isStrict,
+            @Nullable Object[] left,
+            @Nullable Object[] right) {
+        @Nullable Object[] values = new @Nullable Object[arguments.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = arguments[i].value(left, right);
+            if (isStrict && values[i] == null) {
+                return null;
+            }
+        }
+        return values;
+    }
+
+    /// Fails only when it is reached: statements of clients' tools mention more than they use.
+    private static Evaluator missing(Procedure procedure, CallSite call, Evaluator[] strict) {
+        return (left, right) -> {
+            if (values(strict, true, left, right) == null) {
+                return null;
+            }
+            throw unsupported(procedure, call.argumentTypes());
+        };
+    }
+
+    static SqlException unsupported(Procedure procedure, List<PgType> types) {
+        var names = new ArrayList<String>();
+        for (var type : types) {
+            names.add(type.name());
+        }
+        return SqlException.unsupported(
+                "function " + procedure.name() + "(" + String.join(", ", names) + ")");
+    }
+
+    static List<PgType> types(List<Expr> arguments, ExpressionCompiler compiler) {
+        var types = new ArrayList<PgType>(arguments.size());
+        for (var argument : arguments) {
+            types.add(compiler.type(argument.type()));
+        }
+        return types;
+    }
+
+    private static Evaluator distinct(
+            Evaluator[] both, List<PgType> types, Procedure equality, ExpressionCompiler compiler) {
+        var a = new PlaceholderEvaluator();
+        var b = new PlaceholderEvaluator();
+        var areEqual = call(equality, types, Oids.BOOL, new Evaluator[] {a, b}, compiler);
+        return (left, right) -> {
+            a.content = both[0].value(left, right);
+            b.content = both[1].value(left, right);
+            if (a.content == null) {
+                return b.content != null;
+            }
+            return b.content == null || !areEqual.isTrue(left, right);
+        };
+    }
+
+    private static Evaluator nullIf(
+            Evaluator[] both, List<PgType> types, Procedure equality, ExpressionCompiler compiler) {
+        var a = new PlaceholderEvaluator();
+        var b = new PlaceholderEvaluator();
+        var areEqual = call(equality, types, Oids.BOOL, new Evaluator[] {a, b}, compiler);
+        return (left, right) -> {
+            var value = both[0].value(left, right);
+            a.content = value;
+            b.content = both[1].value(left, right);
+            boolean isEqual = value != null && b.content != null && areEqual.isTrue(left, right);
+            return isEqual ? null : value;
+        };
+    }
+
+    /// A call in FROM or at the top of a select list.
+    static SetEvaluator set(Expr expression, ExpressionCompiler compiler) {
+        if (!(expression instanceof Expr.FunctionCall function) || !function.returnsSet()) {
+            var single = compiler.compile(expression);
+            return (left, right) -> new Single(single.value(left, right));
+        }
+        var procedure = ProcedureCatalog.get(compiler.execution.catalog(), function.function());
+        var arguments = compiler.compile(function.arguments());
+        var types = types(function.arguments(), compiler);
+        var call = compiler.call(types, function.type());
+        boolean isStrict = procedure.isStrict();
+        if (!(procedure.implementation() instanceof Fn.Rows f)) {
+            return (_, _) -> {
+                throw unsupported(procedure, types);
+            };
+        }
+        return (left, right) -> {
+            var values = values(arguments, isStrict, left, right);
+            return values == null ? List.<@Nullable Object>of().iterator() : f.call(call, values);
+        };
+    }
+
+    /// One value, which may be null.
+    private static final class Single implements Iterator<@Nullable Object> {
+
+        private final @Nullable Object value;
+        private boolean isOver;
+
+        Single(@Nullable Object value) {
+            this.value = value;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return !isOver;
+        }
+
+        @Override
+        public @Nullable Object next() {
+            isOver = true;
+            return value;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.Fn;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import org.jspecify.annotations.Nullable;
+
+/// Computes expressions before anything runs, where they cannot come out differently later.
+public final class ConstantFolding {
+
+    private ConstantFolding() {}
+
+    /// The value of an expression made of constants and immutable functions, or null if it has to
+    /// wait for the execution. What the computation throws comes through.
+    public static Expr.@Nullable Const fold(Expr expression, Execution execution) {
+        if (ExprTree.contains(expression, part -> !isFixed(part, execution))) {
+            return null;
+        }
+        var value =
+                Evaluators.compile(expression, execution).value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+        return new Expr.Const(expression.type(), expression.typmod(), value, expression.location());
+    }
+
+    private static boolean isFixed(Expr expression, Execution execution) {
+        return switch (expression) {
+            case Expr.Const _,
+                    Expr.CaseValue _,
+                    Expr.Bool _,
+                    Expr.Case _,
+                    Expr.Coalesce _,
+                    Expr.MinMax _,
+                    Expr.NullTest _,
+                    Expr.BooleanTest _,
+                    Expr.ArrayOf _,
+                    Expr.Row _,
+                    Expr.Field _,
+                    Expr.Relabel _,
+                    Expr.Collate _,
+                    Expr.CoerceArray _,
+                    Expr.RowCompare _ ->
+                    true;
+            case Expr.Subscript subscript -> subscript.value() == null;
+            case Expr.FunctionCall call ->
+                    !call.returnsSet()
+                            && isImmutable(
+                                    ProcedureCatalog.get(execution.catalog(), call.function()));
+            case Expr.OperatorCall call -> isImmutable(BuiltInProcedures.get(call.function()));
+            case Expr.ScalarArrayCall call -> isImmutable(BuiltInProcedures.get(call.function()));
+            case Expr.CoerceViaText text ->
+                    BuiltInProcedures.isTextFixed(execution.type(text.argument().type()), "out")
+                            && BuiltInProcedures.isTextFixed(execution.type(text.type()), "in");
+            case Expr.Slot _,
+                    Expr.Var _,
+                    Expr.Param _,
+                    Expr.SubLink _,
+                    Expr.SubPlan _,
+                    Expr.AggregateCall _,
+                    Expr.WindowCall _,
+                    Expr.Grouping _,
+                    Expr.FieldStore _,
+                    Expr.CoerceToDomain _,
+                    Expr.SqlValue _,
+                    Expr.NextValue _,
+                    Expr.Default _ ->
+                    false;
+        };
+    }
+
+    private static boolean isImmutable(Procedure procedure) {
+        return procedure.volatility() == Volatility.IMMUTABLE
+                && procedure.implementation() != null
+                && !(procedure.implementation() instanceof Fn.Rows);
+    }
+}

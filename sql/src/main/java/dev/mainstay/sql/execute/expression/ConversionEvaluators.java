@@ -1,0 +1,76 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import org.jspecify.annotations.Nullable;
+
+/// Conversions that are no function calls: by text, of each element of an array, to a domain; and
+/// the next value of a sequence in its column's type.
+final class ConversionEvaluators {
+
+    private ConversionEvaluators() {}
+
+    static Evaluator compile(Expr expression, ExpressionCompiler compiler) {
+        return switch (expression) {
+            case Expr.CoerceViaText text -> viaText(text, compiler);
+            case Expr.CoerceArray array -> array(array, compiler);
+            case Expr.CoerceToDomain domain -> DomainCheck.compile(domain, compiler);
+            case Expr.SqlValue value -> SqlValueEvaluators.compile(value, compiler);
+            case Expr.NextValue next -> nextValue(next, compiler);
+            default -> throw new AssertionError(expression);
+        };
+    }
+
+    private static Evaluator viaText(Expr.CoerceViaText conversion, ExpressionCompiler compiler) {
+        var argument = compiler.compile(conversion.argument());
+        var source = compiler.type(conversion.argument().type());
+        var target = compiler.type(conversion.type());
+        var output = source.codec();
+        var input = target.codec();
+        int typmod = conversion.typmod();
+        var formats = compiler.execution.formats();
+        Evaluator converted =
+                (left, right) -> {
+                    var value = argument.value(left, right);
+                    return value == null
+                            ? null
+                            : CallEvaluators.counted(
+                                    input.parse(output.format(value, formats), typmod, formats));
+                };
+        return argument instanceof ConstantEvaluator || argument instanceof LazyConstant
+                ? new LazyConstant(converted)
+                : converted;
+    }
+
+    private static Evaluator array(Expr.CoerceArray conversion, ExpressionCompiler compiler) {
+        var argument = compiler.compile(conversion.argument());
+        var cell = new PlaceholderEvaluator();
+        var element = compiler.compileWith(cell, conversion.element());
+        var elementType = compiler.type(compiler.baseType(conversion.type()).element());
+        return (left, right) -> {
+            if (!(argument.value(left, right) instanceof PgArray array)) {
+                return null;
+            }
+            @Nullable Object[] elements = new @Nullable Object[array.elements().length];
+            for (int i = 0; i < elements.length; i++) {
+                Interrupts.check();
+                cell.content = array.elements()[i];
+                elements[i] = element.value(left, right);
+            }
+            return new PgArray(elementType, array.lengths(), array.lowerBounds(), elements);
+        };
+    }
+
+    private static Evaluator nextValue(Expr.NextValue next, ExpressionCompiler compiler) {
+        var env = compiler.execution.env();
+        int sequence = next.sequence();
+        return switch (next.type()) {
+            case Oids.INT2 -> (_, _) -> (short) env.engine().sequences().nextIdentity(sequence);
+            case Oids.INT4 -> (_, _) -> (int) env.engine().sequences().nextIdentity(sequence);
+            default -> (_, _) -> env.engine().sequences().nextIdentity(sequence);
+        };
+    }
+}

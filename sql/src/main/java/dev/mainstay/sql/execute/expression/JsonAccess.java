@@ -1,0 +1,141 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Json;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Values inside of a jsonb by their path. A step is a key of an object or a place in an array,
+/// from 0, or from -1 backwards.
+final class JsonAccess {
+
+    private JsonAccess() {}
+
+    /// Null where there is nothing.
+    static @Nullable Json get(Json json, String @Nullable [] path) {
+        if (path == null) {
+            return null;
+        }
+        Json found = json;
+        for (var step : path) {
+            found =
+                    switch (found) {
+                        case Json.Members members -> members.get(step);
+                        case Json.Array array -> element(array, step);
+                        default -> null;
+                    };
+            if (found == null) {
+                return null;
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable Json element(Json.Array array, String step) {
+        var number = number(step);
+        if (number == null) {
+            return null;
+        }
+        int place = number < 0 ? number + array.size() : number;
+        return place >= 0 && place < array.size() ? array.elements()[place] : null;
+    }
+
+    private static @Nullable Integer number(String step) {
+        try {
+            return Integer.valueOf(step.stripLeading());
+        } catch (NumberFormatException _) {
+            return null;
+        }
+    }
+
+    /// The same value with another one at the end of the path, where missing containers are made
+    /// and arrays are filled up with nulls.
+    static Json with(Json json, String[] path, Json value) {
+        return with(json, path, 0, value);
+    }
+
+    private static Json with(Json json, String[] path, int level, Json value) {
+        if (level == path.length) {
+            return value;
+        }
+        return switch (json) {
+            case Json.Members members -> withMember(members, path, level, value);
+            case Json.Array array -> withElement(array, path, level, value);
+            default ->
+                    throw new SqlException(
+                                    SqlState.INVALID_PARAMETER_VALUE, "cannot replace existing key")
+                            .withDetail(
+                                    "The path assumes key is a composite object, but it is a"
+                                            + " scalar value.");
+        };
+    }
+
+    private static Json withMember(Json.Members members, String[] path, int level, Json value) {
+        int index = members.indexOf(path[level]);
+        if (index >= 0) {
+            var values = members.values().clone();
+            values[index] = with(values[index], path, level + 1, value);
+            return new Json.Members(members.keys(), values);
+        }
+        int place = -1 - index;
+        int size = members.size();
+        var keys = Arrays.copyOf(members.keys(), size + 1);
+        var values = Arrays.copyOf(members.values(), size + 1);
+        System.arraycopy(members.keys(), place, keys, place + 1, size - place);
+        System.arraycopy(members.values(), place, values, place + 1, size - place);
+        keys[place] = path[level];
+        values[place] = made(path, level + 1, value);
+        return new Json.Members(keys, values);
+    }
+
+    private static Json withElement(Json.Array array, String[] path, int level, Json value) {
+        var number = number(path[level]);
+        if (number == null) {
+            throw new SqlException(
+                    SqlState.INVALID_TEXT_REPRESENTATION,
+                    "path element at position "
+                            + (level + 1)
+                            + " is not an integer: \""
+                            + path[level]
+                            + "\"");
+        }
+        int size = array.size();
+        int place = number < 0 ? number + size : number;
+        if (place < 0) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "path element at position " + (level + 1) + " is out of range: " + number);
+        }
+        if (place < size) {
+            var elements = array.elements().clone();
+            elements[place] = with(elements[place], path, level + 1, value);
+            return new Json.Array(elements);
+        }
+        return filled(array, place, made(path, level + 1, value));
+    }
+
+    /// What has to be made for the rest of a path that leads into nothing.
+    private static Json made(String[] path, int level, Json value) {
+        if (level == path.length) {
+            return value;
+        }
+        var inner = made(path, level + 1, value);
+        var number = number(path[level]);
+        return number == null
+                ? new Json.Members(new String[] {path[level]}, new Json[] {inner})
+                : filled(Json.Array.EMPTY, Math.max(0, number), inner);
+    }
+
+    private static Json filled(Json.Array array, int place, Json value) {
+        if (place > ArrayAssignment.MAX_LENGTH) {
+            throw new SqlException(
+                    SqlState.PROGRAM_LIMIT_EXCEEDED,
+                    "total size of jsonb array elements exceeds the maximum of 268435455 bytes");
+        }
+        var elements = Arrays.copyOf(array.elements(), place + 1);
+        Arrays.fill(elements, array.size(), place, Json.Null.VALUE);
+        elements[place] = value;
+        return new Json.Array(elements);
+    }
+}

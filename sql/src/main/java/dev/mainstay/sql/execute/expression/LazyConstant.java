@@ -1,0 +1,26 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.execute.Evaluator;
+import org.jspecify.annotations.Nullable;
+
+/// An expression over constants, computed when it is first needed: not before, because it may fail
+/// in a branch that is never reached.
+final class LazyConstant implements Evaluator {
+
+    private final Evaluator expression;
+    private boolean isKnown;
+    private @Nullable Object content;
+
+    LazyConstant(Evaluator expression) {
+        this.expression = expression;
+    }
+
+    @Override
+    public @Nullable Object value(@Nullable Object[] left, @Nullable Object[] right) {
+        if (!isKnown) {
+            content = expression.value(left, right);
+            isKnown = true;
+        }
+        return content;
+    }
+}

@@ -1,0 +1,99 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.Fn;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `current_date`, `current_user` and their like: functions that are called without parentheses.
+/// Their values stay the same for the whole statement.
+final class SqlValueEvaluators {
+
+    private SqlValueEvaluators() {}
+
+    static Evaluator compile(Expr.SqlValue value, ExpressionCompiler compiler) {
+        var execution = compiler.execution;
+        long now = execution.formats().nowMicros();
+        return new LazyConstant(
+                switch (value.name()) {
+                    case "current_date" -> time(execution, "timestamptz_date", Oids.DATE);
+                    case "current_timestamp" ->
+                            value.typmod() < 0
+                                    ? new ConstantEvaluator(now)
+                                    : scaled(execution, "timestamptz_scale", value, now);
+                    case "localtimestamp" ->
+                            scaled(execution, "timestamptz_timestamp", "timestamp_scale", value);
+                    case "current_time" ->
+                            scaled(execution, "timestamptz_timetz", "timetz_scale", value);
+                    case "localtime" -> scaled(execution, "timestamptz_time", "time_scale", value);
+                    case "current_user", "current_role", "user" -> name(execution, "current_user");
+                    case "session_user" -> name(execution, "session_user");
+                    case "current_catalog" -> name(execution, "current_database");
+                    case "current_schema" -> name(execution, "current_schema");
+                    default -> throw SqlException.unsupported(value.name());
+                });
+    }
+
+    private static Evaluator name(Execution execution, String source) {
+        return (_, _) -> call(execution, source, Oids.NAME, List.of());
+    }
+
+    private static Evaluator time(Execution execution, String source, int type) {
+        return (_, _) -> {
+            var now = List.<@Nullable Object>of(execution.formats().nowMicros());
+            return call(execution, source, type, now, Oids.TIMESTAMPTZ);
+        };
+    }
+
+    /// The time of now in another type, rounded to the precision that was asked for.
+    private static Evaluator scaled(
+            Execution execution, String source, String scale, Expr.SqlValue value) {
+        var exact = time(execution, source, value.type());
+        return value.typmod() < 0
+                ? exact
+                : (left, right) ->
+                        scaled(execution, scale, value, exact.value(left, right))
+                                .value(left, right);
+    }
+
+    private static Evaluator scaled(
+            Execution execution, String scale, Expr.SqlValue value, @Nullable Object exact) {
+        return (_, _) ->
+                call(
+                        execution,
+                        scale,
+                        value.type(),
+                        List.of(java.util.Objects.requireNonNull(exact), value.typmod()),
+                        value.type(),
+                        Oids.INT4);
+    }
+
+    private static @Nullable Object call(
+            Execution execution,
+            String source,
+            int type,
+            List<? extends @Nullable Object> arguments,
+            int... argumentTypes) {
+        var types = new ArrayList<PgType>();
+        for (int argument : argumentTypes) {
+            types.add(execution.type(argument));
+        }
+        var call = new CallSite(execution.env(), types, execution.type(type));
+        return switch (Builtins.function(source)) {
+            case Fn.Zero f -> f.call(call);
+            case Fn.One f -> f.call(call, arguments.get(0));
+            case Fn.Two f -> f.call(call, arguments.get(0), arguments.get(1));
+            case Fn.Many f -> f.call(call, arguments.toArray());
+            case Fn.Rows _ -> throw new AssertionError(source);
+            case null -> throw SqlException.unsupported("function " + source);
+        };
+    }
+}

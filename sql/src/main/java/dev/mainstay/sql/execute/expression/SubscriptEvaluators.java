@@ -1,0 +1,160 @@
+package dev.mainstay.sql.execute.expression;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Subscripts of arrays, read and assigned to; those of jsonb go to [JsonSubscriptEvaluators].
+final class SubscriptEvaluators {
+
+    private SubscriptEvaluators() {}
+
+    static Evaluator compile(Expr.Subscript subscript, ExpressionCompiler compiler) {
+        var container = compiler.compile(subscript.container());
+        if (compiler.baseType(subscript.container().type()).oid() == Oids.JSONB) {
+            return JsonSubscriptEvaluators.compile(subscript, container, compiler);
+        }
+        var upper = bounds(subscript.upper(), compiler);
+        var lower = bounds(subscript.lower(), compiler);
+        if (subscript.value() == null) {
+            return subscript.isSlice() ? slice(container, lower, upper) : element(container, upper);
+        }
+        return subscript.isSlice()
+                ? storeSlice(subscript, container, lower, upper, compiler)
+                : storeElement(subscript, container, upper, compiler);
+    }
+
+    private static @Nullable Evaluator[] bounds(
+            List<@Nullable Expr> bounds, ExpressionCompiler compiler) {
+        @Nullable Evaluator[] compiled = new @Nullable Evaluator[bounds.size()];
+        for (int i = 0; i < compiled.length; i++) {
+            var bound = bounds.get(i);
+            compiled[i] = bound == null ? null : compiler.compile(bound);
+        }
+        return compiled;
+    }
+
+    private static Evaluator element(Evaluator container, @Nullable Evaluator[] upper) {
+        return (left, right) -> {
+            if (!(container.value(left, right) instanceof PgArray array)) {
+                return null;
+            }
+            var places = places(upper, left, right);
+            return places == null ? null : ArrayAccess.element(array, places);
+        };
+    }
+
+    /// The values of subscripts, all given; null if one is NULL.
+    private static int @Nullable [] places(
+            @Nullable Evaluator[] subscripts, @Nullable Object[] left, @Nullable Object[] right) {
+        var places = new int[subscripts.length];
+        for (int i = 0; i < places.length; i++) {
+            var subscript = subscripts[i];
+            if (subscript == null || !(subscript.value(left, right) instanceof Number place)) {
+                return null;
+            }
+            places[i] = place.intValue();
+        }
+        return places;
+    }
+
+    /// As [#places], but those that are left out stay null in an array that is never null itself.
+    private static @Nullable Integer @Nullable [] slicePlaces(
+            @Nullable Evaluator[] subscripts, @Nullable Object[] left, @Nullable Object[] right) {
+        @Nullable Integer[] places = new @Nullable Integer[subscripts.length];
+        for (int i = 0; i < places.length; i++) {
+            var subscript = subscripts[i];
+            if (subscript != null) {
+                if (!(subscript.value(left, right) instanceof Number place)) {
+                    return null;
+                }
+                places[i] = place.intValue();
+            }
+        }
+        return places;
+    }
+
+    private static Evaluator slice(
+            Evaluator container, @Nullable Evaluator[] lower, @Nullable Evaluator[] upper) {
+        return (left, right) -> {
+            if (!(container.value(left, right) instanceof PgArray array)) {
+                return null;
+            }
+            var from = slicePlaces(lower, left, right);
+            var to = slicePlaces(upper, left, right);
+            return from == null || to == null ? null : ArrayAccess.slice(array, from, to);
+        };
+    }
+
+    private static Evaluator storeElement(
+            Expr.Subscript subscript,
+            Evaluator container,
+            @Nullable Evaluator[] upper,
+            ExpressionCompiler compiler) {
+        var old = new PlaceholderEvaluator();
+        var value = value(subscript, old, compiler);
+        var elementType = elementType(subscript, compiler);
+        return (left, right) -> {
+            var array = (PgArray) container.value(left, right);
+            var places = places(upper, left, right);
+            if (places == null) {
+                throw nullSubscript();
+            }
+            old.content = array == null ? null : ArrayAccess.element(array, places);
+            return ArrayAssignment.element(
+                    array == null ? PgArray.of(elementType) : array,
+                    places,
+                    value.value(left, right));
+        };
+    }
+
+    private static Evaluator storeSlice(
+            Expr.Subscript subscript,
+            Evaluator container,
+            @Nullable Evaluator[] lower,
+            @Nullable Evaluator[] upper,
+            ExpressionCompiler compiler) {
+        var old = new PlaceholderEvaluator();
+        var value = value(subscript, old, compiler);
+        var elementType = elementType(subscript, compiler);
+        return (left, right) -> {
+            var array = (PgArray) container.value(left, right);
+            var from = slicePlaces(lower, left, right);
+            var to = slicePlaces(upper, left, right);
+            if (from == null || to == null) {
+                throw nullSubscript();
+            }
+            old.content = array == null ? null : ArrayAccess.slice(array, from, to);
+            if (!(value.value(left, right) instanceof PgArray source)) {
+                return array;
+            }
+            return ArrayAssignment.slice(
+                    array == null ? PgArray.of(elementType) : array, from, to, source);
+        };
+    }
+
+    /// The assigned value, in which [Expr.CaseValue] is what stood there before.
+    private static Evaluator value(
+            Expr.Subscript subscript, PlaceholderEvaluator old, ExpressionCompiler compiler) {
+        var value = subscript.value();
+        if (value == null) {
+            throw new AssertionError("nothing is assigned: " + subscript);
+        }
+        return compiler.compileWith(old, value);
+    }
+
+    private static PgType elementType(Expr.Subscript subscript, ExpressionCompiler compiler) {
+        return compiler.type(compiler.baseType(subscript.container().type()).element());
+    }
+
+    static SqlException nullSubscript() {
+        return new SqlException(
+                SqlState.NULL_VALUE_NOT_ALLOWED, "array subscript in assignment must not be null");
+    }
+}

@@ -1,0 +1,54 @@
+package dev.mainstay.sql.execute.store;
+
+import org.jspecify.annotations.Nullable;
+
+/// Rows in several files by the hash of their key, so that each file can be worked on alone. Files
+/// that are still too large are split again, one level deeper, by other bits of the hash.
+public final class HashPartitions implements AutoCloseable {
+
+    /// Below this there are no bits of the hash left.
+    public static final int MAX_LEVEL = 7;
+
+    private static final int COUNT = 16;
+    private static final int BITS = 4;
+    private static final int HASH_BITS = 32;
+
+    private final int shift;
+    private final @Nullable SpillFile[] files = new @Nullable SpillFile[COUNT];
+
+    /// @param level 0 for the first time that rows are split
+    public HashPartitions(int level) {
+        shift = HASH_BITS - BITS * (level + 1);
+    }
+
+    public static int count() {
+        return COUNT;
+    }
+
+    public void add(int hash, @Nullable Object[] row) {
+        int number = hash >>> shift & (COUNT - 1);
+        var file = files[number];
+        if (file == null) {
+            file = new SpillFile();
+            files[number] = file;
+        }
+        file.write(row);
+    }
+
+    /// The rows of one partition, or null if it has none. Whoever takes the file closes it.
+    public @Nullable SpillFile take(int number) {
+        var file = files[number];
+        files[number] = null;
+        return file;
+    }
+
+    @Override
+    public void close() {
+        for (int i = 0; i < COUNT; i++) {
+            var file = take(i);
+            if (file != null) {
+                file.close();
+            }
+        }
+    }
+}

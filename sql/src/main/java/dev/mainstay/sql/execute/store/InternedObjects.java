@@ -1,0 +1,55 @@
+package dev.mainstay.sql.execute.store;
+
+import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Numeric;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The few objects that values in a temporary file share, such as their types: these stay on the
+/// heap, and the file has their numbers.
+final class InternedObjects {
+
+    private final Map<Object, Integer> numbers = new HashMap<>();
+    private final List<Object> objects = new ArrayList<>();
+    private @Nullable Object last;
+    private int lastNumber;
+
+    @SuppressWarnings("ReferenceEquality")
+    int number(Object object) {
+        // A column's values share one object nearly always, and hashing it takes long.
+        if (object != last) {
+            lastNumber = find(object);
+            last = object;
+        }
+        return lastNumber;
+    }
+
+    private int find(Object object) {
+        var number = numbers.get(object);
+        if (number == null) {
+            number = objects.size();
+            numbers.put(object, number);
+            objects.add(object);
+        }
+        return number;
+    }
+
+    Object object(int number) {
+        return objects.get(number);
+    }
+
+    /// The type whose codec writes such a value, or null if it is rather kept whole.
+    static @Nullable PgType typeOf(Object value) {
+        return switch (value) {
+            case Numeric _ -> Types.get(Oids.NUMERIC);
+            case Json _ -> Types.get(Oids.JSONB);
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,78 @@
+package dev.mainstay.sql.function;
+
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.kind.OperatorKind;
+import dev.mainstay.sql.seed.Seed;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// PostgreSQL's built-in operators.
+public final class BuiltInOperators {
+
+    private static final BuiltInOperators BUILT_IN = new BuiltInOperators();
+
+    private final Map<Integer, Operator> byOid = new HashMap<>();
+    private final Map<String, List<Operator>> byName = new HashMap<>();
+
+    /// @param kind b with two arguments, l with a right one only
+    /// @param left 0 for a prefix operator
+    /// @param commutator,negator oids, or 0
+    /// @param function what it calls
+    public record Operator(
+            int oid,
+            String name,
+            OperatorKind kind,
+            int left,
+            int right,
+            int result,
+            int commutator,
+            int negator,
+            int function,
+            boolean canMerge,
+            boolean canHash) {}
+
+    private BuiltInOperators() {
+        for (var row : Seed.of("pg_operator").rows()) {
+            var operator =
+                    new Operator(
+                            row.oid("oid"),
+                            row.text("oprname"),
+                            OperatorKind.of(row.letter("oprkind")),
+                            row.oid("oprleft"),
+                            row.oid("oprright"),
+                            row.oid("oprresult"),
+                            row.oid("oprcom"),
+                            row.oid("oprnegate"),
+                            row.oid("oprcode"),
+                            row.isTrue("oprcanmerge"),
+                            row.isTrue("oprcanhash"));
+            byOid.put(operator.oid(), operator);
+            byName.computeIfAbsent(operator.name(), _ -> new CheckedList<>()).add(operator);
+        }
+    }
+
+    public static @Nullable Operator of(int oid) {
+        return BUILT_IN.byOid.get(oid);
+    }
+
+    public static Operator get(int oid) {
+        return Objects.requireNonNull(of(oid), () -> "no operator " + oid);
+    }
+
+    public static List<Operator> named(String name) {
+        return BUILT_IN.byName.getOrDefault(name, List.of());
+    }
+
+    /// The operator of exactly these types, or null.
+    public static @Nullable Operator exact(String name, int left, int right) {
+        for (var operator : named(name)) {
+            if (operator.left() == left && operator.right() == right) {
+                return operator;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.mainstay.sql.function;
+
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// PostgreSQL's built-in functions, all 3,244 of them, whether or not they can be called here.
+public final class BuiltInProcedures {
+
+    private static final int PG_CATALOG = 11;
+    private static final int SQL_LANGUAGE = 14;
+
+    private static final BuiltInProcedures BUILT_IN = new BuiltInProcedures();
+
+    private final Map<Integer, Procedure> byOid = new HashMap<>();
+    private final Map<Integer, Procedure> nameless = new HashMap<>();
+    private final Map<String, List<Procedure>> byName = new HashMap<>();
+
+    private BuiltInProcedures() {
+        Seed.of("pg_proc").rows().forEach(this::add);
+        Seed.of("extension_proc").rows().forEach(this::add);
+        addCast(BuiltInCasts.INT4_TO_OID, "oid", Oids.INT4, Oids.OID, "int4tooid");
+        addCast(BuiltInCasts.OID_TO_INT4, "int4", Oids.OID, Oids.INT4, "oidtoint4");
+    }
+
+    private void add(Seed.Row row) {
+        var procedure = procedure(row);
+        byOid.put(procedure.oid(), procedure);
+        byName.computeIfAbsent(procedure.name(), _ -> new CheckedList<>()).add(procedure);
+    }
+
+    /// What only casts call, so that it has no name to be found by.
+    private void addCast(int oid, String name, int from, int to, String source) {
+        nameless.put(
+                oid,
+                new Procedure(
+                        oid,
+                        PG_CATALOG,
+                        name,
+                        RoutineKind.FUNCTION,
+                        true,
+                        false,
+                        Volatility.IMMUTABLE,
+                        0,
+                        List.of(from),
+                        List.of(),
+                        "",
+                        List.of(),
+                        List.of(),
+                        to,
+                        source));
+    }
+
+    public static @Nullable Procedure of(int oid) {
+        var named = BUILT_IN.byOid.get(oid);
+        return named == null ? BUILT_IN.nameless.get(oid) : named;
+    }
+
+    /// The function that must exist, because an analyzed expression names it.
+    public static Procedure get(int oid) {
+        return Objects.requireNonNull(of(oid), () -> "no function " + oid);
+    }
+
+    public static List<Procedure> named(String name) {
+        return BUILT_IN.byName.getOrDefault(name, List.of());
+    }
+
+    /// Without those of extensions.
+    public static Collection<Procedure> all() {
+        return BUILT_IN.byOid.values().stream()
+                .filter(procedure -> Extensions.of(procedure.oid()) == null)
+                .toList();
+    }
+
+    private static Procedure procedure(Seed.Row row) {
+        int oid = row.oid("oid");
+        var modes = row.optional("proargmodes");
+        return new Procedure(
+                oid,
+                row.oid("pronamespace"),
+                row.text("proname"),
+                RoutineKind.of(row.letter("prokind")),
+                row.isTrue("proisstrict"),
+                row.isTrue("proretset"),
+                Volatility.of(row.letter("provolatile")),
+                row.oid("provariadic"),
+                row.oids("proargtypes"),
+                row.oids("proallargtypes"),
+                modes == null ? "" : modes.replaceAll("[{},]", ""),
+                names(row.optional("proargnames")),
+                defaults(row.optional("proargdefaults"), row.oid("pronargdefaults")),
+                row.oid("prorettype"),
+                row.oid("prolang") == SQL_LANGUAGE ? "#" + oid : row.text("prosrc"));
+    }
+
+    private static List<String> names(@Nullable String array) {
+        if (array == null) {
+            return List.of();
+        }
+        return Arrays.stream(array.substring(1, array.length() - 1).split(",", -1))
+                .map(name -> name.replace("\"", ""))
+                .toList();
+    }
+
+    /// Built-in defaults have no comma inside.
+    private static List<String> defaults(@Nullable String list, int count) {
+        if (list == null || count == 0) {
+            return List.of();
+        }
+        var parts = List.of(list.split(", ", -1));
+        assert parts.size() == count : list;
+        return parts;
+    }
+
+    /// Whether a type's text form depends on no setting: its input or output function says so.
+    public static boolean isTextFixed(PgType type, String direction) {
+        for (var separator : new String[] {"", "_"}) {
+            var found = named(type.name() + separator + direction);
+            if (!found.isEmpty()) {
+                return found.getFirst().volatility() == Volatility.IMMUTABLE;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,104 @@
+package dev.mainstay.sql.function;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.Routine.Parameter;
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.kind.ParameterMode;
+import dev.mainstay.sql.type.Oids;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// All functions that can be called: PostgreSQL's own, and those that users made.
+public final class ProcedureCatalog {
+
+    /// The key under which [CatalogView#derived] has what was made of them.
+    private static final String DERIVED = "routines";
+
+    private ProcedureCatalog() {}
+
+    private static final class Made {
+        final Map<Integer, Procedure> procedures = new ConcurrentHashMap<>();
+    }
+
+    public static @Nullable Procedure of(CatalogView catalog, int oid) {
+        var builtIn = BuiltInProcedures.of(oid);
+        if (builtIn != null) {
+            return builtIn;
+        }
+        var routine = catalog.routine(oid);
+        return routine == null ? null : procedure(catalog, routine);
+    }
+
+    /// The function that must exist, because an analyzed expression names it.
+    public static Procedure get(CatalogView catalog, int oid) {
+        return Objects.requireNonNull(of(catalog, oid), () -> "no function " + oid);
+    }
+
+    public static List<Procedure> named(CatalogView catalog, String name) {
+        var builtIn = BuiltInProcedures.named(name);
+        var others = catalog.routines(name);
+        if (others.isEmpty()) {
+            return builtIn;
+        }
+        var all = new CheckedList<>(builtIn);
+        others.forEach(routine -> all.add(procedure(catalog, routine)));
+        return all;
+    }
+
+    public static Procedure procedure(CatalogView catalog, Routine routine) {
+        var made = (Made) catalog.derived().computeIfAbsent(DERIVED, _ -> new Made());
+        return made.procedures.computeIfAbsent(
+                routine.oid(), _ -> procedure(routine, element(catalog, routine)));
+    }
+
+    /// The type of a VARIADIC parameter's elements, or 0.
+    private static int element(CatalogView catalog, Routine routine) {
+        for (var parameter : routine.parameters()) {
+            if (parameter.mode() == ParameterMode.VARIADIC) {
+                var type = catalog.type(parameter.type());
+                return switch (parameter.type()) {
+                    case Oids.ANYARRAY -> Oids.ANYELEMENT;
+                    case Oids.ANYCOMPATIBLEARRAY -> Oids.ANYCOMPATIBLE;
+                    default -> type == null ? 0 : type.element();
+                };
+            }
+        }
+        return 0;
+    }
+
+    private static Procedure procedure(Routine routine, int variadic) {
+        var parameters = routine.parameters();
+        boolean isPlain =
+                parameters.stream().allMatch(parameter -> parameter.mode() == ParameterMode.IN);
+        var modes = new StringBuilder();
+        parameters.forEach(parameter -> modes.append(parameter.mode().letter()));
+        boolean hasNames = parameters.stream().anyMatch(parameter -> !parameter.name().isEmpty());
+        var defaults = new CheckedList<String>();
+        for (var parameter : parameters) {
+            var text = parameter.defaultText();
+            if (text != null) {
+                defaults.add(text);
+            }
+        }
+        return new Procedure(
+                routine.oid(),
+                routine.namespace(),
+                routine.name(),
+                routine.kind(),
+                routine.isStrict(),
+                routine.returnsSet(),
+                routine.volatility(),
+                variadic,
+                routine.inputTypes(),
+                isPlain ? List.of() : parameters.stream().map(Parameter::type).toList(),
+                isPlain ? "" : modes.toString(),
+                hasNames ? parameters.stream().map(Parameter::name).toList() : List.of(),
+                List.copyOf(defaults),
+                routine.returnType(),
+                RoutineCalls.SOURCE);
+    }
+}

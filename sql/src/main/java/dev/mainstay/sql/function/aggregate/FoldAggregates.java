@@ -1,0 +1,75 @@
+package dev.mainstay.sql.function.aggregate;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.function.Aggregate;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.Fn;
+import dev.mainstay.sql.seed.Seed;
+import org.jspecify.annotations.Nullable;
+
+/// Aggregates that are one function of two values, used again and again, such as `max` of any type:
+/// the catalog names the function.
+final class FoldAggregates {
+
+    private FoldAggregates() {}
+
+    static void register(Builtins builtins) {
+        for (var row : Seed.of("pg_aggregate").rows()) {
+            int oid = row.oid("aggfnoid");
+            boolean isFold =
+                    row.oid("aggfinalfn") == 0
+                            && row.optional("agginitval") == null
+                            && BuiltInProcedures.get(row.oid("aggtransfn")).isStrict();
+            if (isFold) {
+                var forward = BuiltInProcedures.get(row.oid("aggtransfn")).source();
+                int inverse = row.oid("aggminvtransfn");
+                var backward = inverse == 0 ? "" : BuiltInProcedures.get(inverse).source();
+                builtins.simpleAggregate(oid, call -> new State(call, find(forward), backward));
+            }
+        }
+    }
+
+    private static Fn.Two find(String source) {
+        if (Builtins.function(source) instanceof Fn.Two function) {
+            return function;
+        }
+        throw SqlException.unsupported("function " + source);
+    }
+
+    private static final class State implements Aggregate.State {
+
+        private final CallSite call;
+        private final Fn.Two forward;
+        private final String backward;
+        private long count;
+        private @Nullable Object value;
+
+        State(CallSite call, Fn.Two forward, String backward) {
+            this.call = call;
+            this.forward = forward;
+            this.backward = backward;
+        }
+
+        @Override
+        public void add(@Nullable Object[] arguments) {
+            value = count++ == 0 ? arguments[0] : forward.call(call, value, arguments[0]);
+        }
+
+        @Override
+        public @Nullable Object result() {
+            return count == 0 ? null : value;
+        }
+
+        @Override
+        public boolean remove(@Nullable Object[] arguments) {
+            if (backward.isEmpty()) {
+                return false;
+            }
+            count--;
+            value = find(backward).call(call, value, arguments[0]);
+            return true;
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/// Functions about the catalog: definitions as SQL, names, comments, privileges, sizes.
-@NullMarked
-package dev.mainstay.sql.function.catalog;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,155 @@
+package dev.mainstay.sql.function.cluster;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.Types;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What PostgreSQL keeps in its control file, as far as it has a meaning here; the rest is null. A
+/// timeline is a leader's term.
+public final class ControlFunctions {
+
+    /// The files of an archive, which there is not.
+    private static final List<@Nullable Object> NOTHING = List.of();
+
+    private static final long SEGMENT = 16 << 20;
+
+    /// Numbers of transactions never come round here, so that none gets old; smaller ones are
+    /// PostgreSQL's marks for what is older than all.
+    private static final long FIRST_NORMAL = 3;
+
+    private static final int MONITOR = 3373;
+    private static final int CONTROL_VERSION = 1300;
+    private static final int CATALOG_VERSION = 202_209_061;
+
+    private ControlFunctions() {}
+
+    public static void register(Builtins builtins) {
+        builtins.zero("pg_control_checkpoint", ControlFunctions::checkpoint)
+                .zero("pg_control_system", ControlFunctions::system)
+                .zero("pg_control_recovery", ControlFunctions::recovery)
+                .rows("pg_ls_waldir", (call, _) -> logFiles(call))
+                .rows("pg_ls_archive_statusdir", (_, _) -> NOTHING.iterator())
+                .one("xid_age", (_, id) -> (long) value(id) < FIRST_NORMAL ? Integer.MAX_VALUE : 0)
+                .one("mxid_age", (_, _) -> 0)
+                .one("pg_walfile_name", (call, lsn) -> fileName(call, lsn))
+                .one(
+                        "pg_walfile_name_offset",
+                        (call, lsn) ->
+                                new Row()
+                                        .add(Oids.TEXT, fileName(call, lsn))
+                                        .add(Oids.INT4, (int) ((long) value(lsn) % SEGMENT))
+                                        .end());
+    }
+
+    /// For superusers and `pg_monitor`.
+    private static Iterator<@Nullable Object> logFiles(CallSite call) {
+        if (!call.env().session().backend().isMemberOf(MONITOR)) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function pg_ls_waldir");
+        }
+        var rows = new ArrayList<@Nullable Object>();
+        for (var file : cluster(call).logFiles()) {
+            rows.add(
+                    new Row()
+                            .add(Oids.TEXT, file.name())
+                            .add(Oids.INT8, file.size())
+                            .add(Oids.TIMESTAMPTZ, file.micros())
+                            .end());
+        }
+        return rows.iterator();
+    }
+
+    /// A row that is filled from left to right.
+    private static final class Row {
+
+        private final ArrayList<PgType> types = new ArrayList<>();
+        private final ArrayList<@Nullable Object> fields = new ArrayList<>();
+
+        private Row add(int type, @Nullable Object value) {
+            types.add(Types.get(type));
+            fields.add(value);
+            return this;
+        }
+
+        private PgRecord end() {
+            return new PgRecord(Oids.RECORD, types, fields.toArray());
+        }
+    }
+
+    private static Cluster cluster(CallSite call) {
+        return call.env().engine().cluster();
+    }
+
+    private static Object value(@Nullable Object argument) {
+        return argument == null ? 0L : argument;
+    }
+
+    /// Every applied transaction counts as one: what is stored is whole at each.
+    private static Object checkpoint(CallSite call) {
+        var now = cluster(call).position();
+        int term = (int) now.term();
+        var row =
+                new Row()
+                        .add(Oids.PG_LSN, now.lsn())
+                        .add(Oids.PG_LSN, now.lsn())
+                        .add(Oids.TEXT, file(now.lsn(), term))
+                        .add(Oids.INT4, term)
+                        .add(Oids.INT4, term)
+                        .add(Oids.BOOL, null)
+                        .add(Oids.TEXT, null)
+                        .add(Oids.OID, null);
+        for (int type :
+                new int[] {
+                    Oids.XID, Oids.XID, Oids.XID, Oids.OID, Oids.XID, Oids.XID, Oids.OID, Oids.XID,
+                    Oids.XID
+                }) {
+            row.add(type, null);
+        }
+        return row.add(Oids.TIMESTAMPTZ, now.micros()).end();
+    }
+
+    private static Object system(CallSite call) {
+        return new Row()
+                .add(Oids.INT4, CONTROL_VERSION)
+                .add(Oids.INT4, CATALOG_VERSION)
+                .add(Oids.INT8, cluster(call).id())
+                .add(Oids.TIMESTAMPTZ, cluster(call).position().micros())
+                .end();
+    }
+
+    private static Object recovery(CallSite call) {
+        boolean isStandby = call.env().session().backend().isInRecovery();
+        var now = cluster(call).position();
+        return new Row()
+                .add(Oids.PG_LSN, isStandby ? now.lsn() : 0L)
+                .add(Oids.INT4, isStandby ? (int) now.term() : 0)
+                .add(Oids.PG_LSN, 0L)
+                .add(Oids.PG_LSN, 0L)
+                .add(Oids.BOOL, false)
+                .end();
+    }
+
+    /// The file in which PostgreSQL would have this position. Those who compute with positions in
+    /// units of files ask for it.
+    private static String fileName(CallSite call, @Nullable Object lsn) {
+        if (call.env().session().backend().isStandby()) {
+            throw RecoveryFunctions.inProgress("pg_walfile_name()");
+        }
+        return file((long) value(lsn), (int) cluster(call).position().term());
+    }
+
+    private static String file(long lsn, int term) {
+        long segment = Math.max(0, lsn - 1) / SEGMENT;
+        return "%08X%08X%08X".formatted(term, segment >>> 8, segment & 0xFF);
+    }
+}

@@ -1,0 +1,162 @@
+package dev.mainstay.sql.function.cluster;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.Cluster;
+import dev.mainstay.sql.service.Cluster.Node;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.Types;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Who belongs to the cluster, and whether all hold the same.
+public final class MemberFunctions {
+
+    private static final Duration ANSWERS = Duration.ofSeconds(10);
+
+    private MemberFunctions() {}
+
+    public static void register(Builtins builtins) {
+        builtins.many("ha_add_member", MemberFunctions::add)
+                .one("ha_promote_member", MemberFunctions::promote)
+                .one("ha_remove_member", MemberFunctions::remove)
+                .two("ha_replace_member", MemberFunctions::replace)
+                .many("ha_alter_node", MemberFunctions::alter)
+                .zero("pg_reload_conf", MemberFunctions::reload)
+                .one("ha_can_fail", (call, name) -> canFail(call, String.valueOf(name)))
+                .rows("ha_verify_replicas", (call, _) -> verify(call));
+    }
+
+    private static Cluster cluster(CallSite call) {
+        return call.env().engine().cluster();
+    }
+
+    private static void checkMayChange(CallSite call, String function) {
+        if (!call.env().session().backend().isSuperuser()) {
+            throw new SqlException(
+                    SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for function " + function);
+        }
+    }
+
+    /// Called before the change, because a change that times out may still take effect.
+    private static void audit(CallSite call, String function, String detail) {
+        call.env().session().auditLog().record(function, detail);
+    }
+
+    private static Node member(CallSite call, String name) {
+        return cluster(call).nodes().stream()
+                .filter(node -> node.name().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new SqlException(
+                                SqlState.UNDEFINED_OBJECT,
+                                "member \"" + name + "\" does not exist"));
+    }
+
+    /// A voter votes as soon as it has caught up: nothing is left to be done once it has joined. A
+    /// replica never does, until it is promoted.
+    private static Object add(CallSite call, @Nullable Object[] arguments) {
+        checkMayChange(call, "add_member");
+        var role = String.valueOf(arguments[1]);
+        if (role.equals("witness")) {
+            throw SqlException.unsupported("a member that votes and holds no data");
+        }
+        if (!role.equals("voter") && !role.equals("replica")) {
+            throw new SqlException(
+                            SqlState.INVALID_PARAMETER_VALUE,
+                            "invalid role of a member: \"" + role + "\"")
+                    .withHint("It is \"voter\" or \"replica\".");
+        }
+        var address = String.valueOf(arguments[0]);
+        audit(call, "ha.add_member", address);
+        return start(cluster(call).announce(address, role.equals("replica")));
+    }
+
+    private static String start(String join) {
+        return "mainstay server --config FILE --join " + join;
+    }
+
+    private static Object promote(CallSite call, @Nullable Object name) {
+        checkMayChange(call, "promote_member");
+        var node = member(call, String.valueOf(name));
+        if (node.votes()) {
+            throw new SqlException(
+                    SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                    "member \"" + node.name() + "\" is a voter already");
+        }
+        audit(call, "ha.promote_member", node.name());
+        cluster(call).promote(node.name());
+        return "";
+    }
+
+    private static Object remove(CallSite call, @Nullable Object name) {
+        checkMayChange(call, "remove_member");
+        var given = String.valueOf(name);
+        var cluster = cluster(call);
+        var member = cluster.announced().contains(given) ? given : member(call, given).name();
+        audit(call, "ha.remove_member", member);
+        cluster.remove(member);
+        return "";
+    }
+
+    private static Object replace(CallSite call, @Nullable Object name, @Nullable Object address) {
+        checkMayChange(call, "replace_member");
+        if (name == null) {
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED, "the name of a member must not be null");
+        }
+        audit(call, "ha.replace_member", address == null ? name.toString() : name + " " + address);
+        return start(cluster(call).replace(name.toString(), (String) address));
+    }
+
+    private static Object alter(CallSite call, @Nullable Object[] arguments) {
+        checkMayChange(call, "alter_node");
+        if (!(arguments[0] instanceof String name && arguments[1] instanceof String setting)) {
+            throw new SqlException(
+                    SqlState.NULL_VALUE_NOT_ALLOWED,
+                    "the names of a member and of a setting must not be null");
+        }
+        call.env().session().memberSettings().set(name, setting, (String) arguments[2]);
+        return "";
+    }
+
+    /// Settings are a part of the catalog, which the statement has just read: they hold already.
+    private static Object reload(CallSite call) {
+        checkMayChange(call, "pg_reload_conf");
+        return true;
+    }
+
+    /// Whether a majority is left without it, of those that answer now.
+    private static boolean canFail(CallSite call, String name) {
+        if (!member(call, name).votes()) {
+            return true;
+        }
+        var nodes = cluster(call).nodes().stream().filter(Node::votes).toList();
+        long left = nodes.stream().filter(Node::isUp).filter(n -> !n.name().equals(name)).count();
+        return left > nodes.size() / 2;
+    }
+
+    private static Iterator<@Nullable Object> verify(CallSite call) {
+        checkMayChange(call, "verify_replicas");
+        var types =
+                List.of(
+                        Types.get(Oids.TEXT),
+                        Types.get(Oids.INT8),
+                        Types.get(Oids.TEXT),
+                        Types.get(Oids.BOOL));
+        var rows = new ArrayList<@Nullable Object>();
+        for (var replica : cluster(call).verify(ANSWERS)) {
+            @Nullable Object[] fields = {
+                replica.member(), replica.index(), replica.digest(), replica.isSame()
+            };
+            rows.add(new PgRecord(Oids.RECORD, types, fields));
+        }
+        return rows.iterator();
+    }
+}

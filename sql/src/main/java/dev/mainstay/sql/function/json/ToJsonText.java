@@ -1,0 +1,155 @@
+package dev.mainstay.sql.function.json;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.ValueLimit;
+import dev.mainstay.sql.type.json.JsonErrors;
+import dev.mainstay.sql.type.json.JsonParser;
+import dev.mainstay.sql.type.json.JsonWriter;
+import dev.mainstay.sql.type.time.IsoText;
+import org.jspecify.annotations.Nullable;
+
+/// Writes SQL values as the text of a json. One object a text.
+final class ToJsonText {
+
+    private final CallSite call;
+    private final StringBuilder out = new StringBuilder();
+    private int depth;
+
+    ToJsonText(CallSite call) {
+        this.call = call;
+    }
+
+    StringBuilder out() {
+        return out;
+    }
+
+    /// @param hasLines whether the elements of the outermost container have a line each
+    void append(@Nullable Object value, PgType declared, boolean hasLines) {
+        ValueLimit.check(out.length() + (value instanceof String text ? (long) text.length() : 0));
+        var type = declared.kind() == TypeKind.DOMAIN ? baseOf(declared, call) : declared;
+        if (value == null) {
+            out.append("null");
+        } else if (value instanceof PgArray array) {
+            enter();
+            array(array, 0, 0, hasLines);
+            depth--;
+        } else if (value instanceof PgRecord row) {
+            enter();
+            row(row, hasLines);
+            depth--;
+        } else {
+            scalar(value, type);
+        }
+    }
+
+    private void enter() {
+        if (++depth > JsonParser.DEPTH_MAX) {
+            throw JsonErrors.tooDeep();
+        }
+    }
+
+    /// What a domain is made of.
+    static PgType baseOf(PgType domain, CallSite call) {
+        var type = domain;
+        while (type.kind() == TypeKind.DOMAIN) {
+            var base = call.env().catalog().type(type.base());
+            if (base == null) {
+                return type;
+            }
+            type = base;
+        }
+        return type;
+    }
+
+    private void scalar(Object value, PgType type) {
+        switch (type.oid()) {
+            case Oids.BOOL -> out.append((boolean) value);
+            case Oids.INT2, Oids.INT4, Oids.INT8 -> out.append(((Number) value).longValue());
+            case Oids.FLOAT4, Oids.FLOAT8, Oids.NUMERIC -> {
+                var text = call.format(type, value);
+                char last = text.charAt(text.length() - 1);
+                if (last >= '0' && last <= '9') {
+                    out.append(text);
+                } else {
+                    JsonWriter.quote(out, text);
+                }
+            }
+            case Oids.JSON -> out.append((String) value);
+            case Oids.JSONB -> JsonWriter.write(out, (Json) value);
+            default -> JsonWriter.quote(out, text(value, type, call));
+        }
+    }
+
+    /// Dates and timestamps in ISO 8601, everything else as output shows it.
+    static String text(Object value, PgType type, CallSite call) {
+        return switch (type.oid()) {
+            case Oids.DATE -> IsoText.date((int) value);
+            case Oids.TIMESTAMP -> IsoText.timestamp((long) value);
+            case Oids.TIMESTAMPTZ ->
+                    IsoText.timestampTz((long) value, call.env().formats().timeZone());
+            default -> call.format(type, value);
+        };
+    }
+
+    /// Answers where the next element is.
+    private int array(PgArray array, int dimension, int from, boolean hasLines) {
+        int at = from;
+        int length = array.dimensions() == 0 ? 0 : array.lengths()[dimension];
+        out.append('[');
+        for (int i = 0; i < length; i++) {
+            if (i > 0) {
+                out.append(hasLines ? ",\n " : ",");
+            }
+            if (dimension + 1 < array.dimensions()) {
+                at = array(array, dimension + 1, at, false);
+            } else {
+                append(array.elements()[at++], array.elementType(), false);
+            }
+        }
+        out.append(']');
+        return at;
+    }
+
+    private void row(PgRecord row, boolean hasLines) {
+        var names = RowNames.of(row, call);
+        out.append('{');
+        boolean isFirst = true;
+        for (int i = 0; i < row.fields().length; i++) {
+            if (row.isDropped(i)) {
+                continue;
+            }
+            if (!isFirst) {
+                out.append(hasLines ? ",\n " : ",");
+            }
+            isFirst = false;
+            JsonWriter.quote(out, names.get(i));
+            out.append(':');
+            append(row.fields()[i], row.types().get(i), false);
+        }
+        out.append('}');
+    }
+
+    /// A value as the key of an object.
+    static String key(Object value, PgType declared, CallSite call) {
+        var type = declared.kind() == TypeKind.DOMAIN ? baseOf(declared, call) : declared;
+        boolean isScalar =
+                !(value instanceof PgArray)
+                        && !(value instanceof PgRecord)
+                        && type.oid() != Oids.JSON
+                        && type.oid() != Oids.JSONB;
+        if (!isScalar) {
+            throw new SqlException(
+                    SqlState.INVALID_PARAMETER_VALUE,
+                    "key value must be scalar, not array, composite, or json");
+        }
+        return type.oid() == Oids.BOOL ? value.toString() : text(value, type, call);
+    }
+}

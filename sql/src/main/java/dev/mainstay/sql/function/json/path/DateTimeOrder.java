@@ -1,0 +1,73 @@
+package dev.mainstay.sql.function.json.path;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.format.StandardDateTime;
+import dev.mainstay.sql.type.Codec;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.TimeTz;
+import dev.mainstay.sql.type.Types;
+import dev.mainstay.sql.type.Zone;
+import dev.mainstay.sql.type.time.Timestamps;
+import org.jspecify.annotations.Nullable;
+
+/// The order of moments of different types. Those with an offset and those without one compare only
+/// where the session's time zone may be used.
+final class DateTimeOrder {
+
+    private DateTimeOrder() {}
+
+    /// Null for types that have no common order.
+    static @Nullable Integer compare(PathItem.Moment a, PathItem.Moment b, PathExecution run) {
+        var x = a.moment();
+        var y = b.moment();
+        boolean isTime = isTime(x.type());
+        if (isTime != isTime(y.type())) {
+            return null;
+        }
+        int common = isTime ? Oids.TIMETZ : Oids.TIMESTAMPTZ;
+        if (x.type() == y.type()) {
+            common = x.type();
+        } else if (!isTime && x.type() != common && y.type() != common) {
+            common = Oids.TIMESTAMP;
+        }
+        Codec codec = Types.get(common).codec();
+        return codec.compare(cast(x, common, run), cast(y, common, run));
+    }
+
+    private static boolean isTime(int type) {
+        return type == Oids.TIME || type == Oids.TIMETZ;
+    }
+
+    private static Object cast(StandardDateTime moment, int type, PathExecution run) {
+        if (moment.type() == type) {
+            return moment.value();
+        }
+        long local =
+                moment.type() == Oids.DATE
+                        ? Timestamps.ofDate((int) moment.value())
+                        : (long) moment.value();
+        if (type == Oids.TIMESTAMP) {
+            return local;
+        }
+        if (!run.usesZone) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot convert value from "
+                                    + Types.get(moment.type()).name()
+                                    + " to "
+                                    + Types.get(type).name()
+                                    + " without time zone usage")
+                    .withHint("Use *_tz() function for time zone support.");
+        }
+        var formats = run.call.env().formats();
+        Zone zone = formats.timeZone();
+        if (type == Oids.TIMESTAMPTZ) {
+            return Timestamps.fromLocal(local, zone);
+        }
+        long today =
+                Timestamps.toDate(Timestamps.toLocal(formats.nowMicros(), zone)) * Timestamps.DAY;
+        int offset = zone.atLocal(Timestamps.unixSeconds(today + local)).offset();
+        return new TimeTz(local, -offset);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.mainstay.sql.function.json.path;
+
+import dev.mainstay.sql.type.Json;
+import dev.mainstay.sql.type.Numeric;
+import dev.mainstay.sql.type.NumericCodec;
+import dev.mainstay.sql.type.Texts;
+import java.nio.ByteBuffer;
+
+/// Where an object lies in the bytes that PostgreSQL would store for a jsonb: `keyvalue()` tells
+/// objects apart by that number.
+final class JsonbOffset {
+
+    private static final int ENTRY = 4;
+    private static final int SHORT_SCALE_MAX = 63;
+    private static final int SHORT_WEIGHT_MAX = 63;
+    private static final int SHORT_WEIGHT_MIN = -64;
+
+    private final Json wanted;
+    private int found = -1;
+
+    private JsonbOffset(Json wanted) {
+        this.wanted = wanted;
+    }
+
+    /// From the beginning of `root`, in bytes; 0 if it is not inside.
+    static int of(Json wanted, Json root) {
+        var place = new JsonbOffset(wanted);
+        place.end(root, 0);
+        return Math.max(place.found, 0);
+    }
+
+    /// Where a value ends that begins at `from`, or behind what aligns it.
+    @SuppressWarnings("ReferenceEquality")
+    private int end(Json value, int from) {
+        if (found >= 0) {
+            return from;
+        }
+        return switch (value) {
+            case Json.Null _, Json.Bool _ -> from;
+            case Json.Text text -> from + Texts.byteLength(text.value());
+            case Json.Numeral number -> aligned(from) + size(number.value());
+            case Json.Array array -> {
+                int at = aligned(from) + ENTRY + array.size() * ENTRY;
+                for (var element : array.elements()) {
+                    at = end(element, at);
+                }
+                yield at;
+            }
+            case Json.Members members -> {
+                // The same object, not an equal one.
+                if (members == wanted) {
+                    found = aligned(from);
+                }
+                int at = aligned(from) + ENTRY + members.size() * 2 * ENTRY;
+                for (var key : members.keys()) {
+                    at += Texts.byteLength(key);
+                }
+                for (var element : members.values()) {
+                    at = end(element, at);
+                }
+                yield at;
+            }
+        };
+    }
+
+    private static int aligned(int at) {
+        return (at + ENTRY - 1) / ENTRY * ENTRY;
+    }
+
+    /// With its length before it, and a header that is shorter for usual numbers.
+    private static int size(Numeric value) {
+        var binary = ByteBuffer.wrap(new NumericCodec().encode(value));
+        int groups = binary.getShort();
+        int weight = binary.getShort();
+        boolean isShort =
+                value.scale() <= SHORT_SCALE_MAX
+                        && weight >= SHORT_WEIGHT_MIN
+                        && weight <= SHORT_WEIGHT_MAX;
+        return ENTRY + (isShort ? 2 : 4) + groups * 2;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.mainstay.sql.function.number;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.Numeric;
+import java.math.BigInteger;
+
+/// An integer type as a range of numbers.
+public enum IntegerWidth {
+    INT2("int2", "smallint", Short.MIN_VALUE),
+    INT4("int4", "integer", Integer.MIN_VALUE),
+    INT8("int8", "bigint", Long.MIN_VALUE);
+
+    private final String prefix;
+    private final String type;
+    private final long min;
+
+    IntegerWidth(String prefix, String type, long min) {
+        this.prefix = prefix;
+        this.type = type;
+        this.min = min;
+    }
+
+    /// With which PostgreSQL's names for functions begin.
+    String prefix() {
+        return prefix;
+    }
+
+    public SqlException outOfRange() {
+        return NumberErrors.outOfRange(type);
+    }
+
+    /// The type's value of this number; 22003 if it has none.
+    public Object of(long value) {
+        // As ~min is the greatest number.
+        if (value < min || value > ~min) {
+            throw outOfRange();
+        }
+        return cut(value);
+    }
+
+    /// The type's value with the lowest bits.
+    Object cut(long value) {
+        return switch (this) {
+            case INT2 -> (short) value;
+            case INT4 -> (int) value;
+            case INT8 -> value;
+        };
+    }
+
+    /// The nearest whole number; an even one if two are as near.
+    public Object of(double value) {
+        double whole = Math.rint(value);
+        if (!(whole >= min && whole < -(double) min)) {
+            throw outOfRange();
+        }
+        return cut((long) whole);
+    }
+
+    /// The nearest whole number; the greater one if two are as near.
+    public Object of(Numeric value) {
+        if (!value.isFinite()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    "cannot convert " + (value.isNaN() ? "NaN" : "infinity") + " to " + type);
+        }
+        if (value.isSmallInteger()) {
+            return of(value.smallValue());
+        }
+        BigInteger whole = value.round(0).unscaled();
+        if (whole.bitLength() > 63) {
+            throw outOfRange();
+        }
+        return of(whole.longValue());
+    }
+}

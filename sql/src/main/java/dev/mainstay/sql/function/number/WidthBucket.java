@@ -1,0 +1,97 @@
+package dev.mainstay.sql.function.number;
+
+import static dev.mainstay.sql.function.StrictArguments.float8;
+import static dev.mainstay.sql.function.StrictArguments.int4;
+import static dev.mainstay.sql.function.StrictArguments.numeric;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.type.Numeric;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+
+/// `width_bucket`: in which of `count` equal parts between two bounds a number lies; 0 and `count +
+/// 1` are outside. The bounds may be in either order.
+public final class WidthBucket {
+
+    private WidthBucket() {}
+
+    public static void register(Builtins builtins) {
+        builtins.many(
+                        "width_bucket_float8",
+                        (_, a) -> of(float8(a[0]), float8(a[1]), float8(a[2]), int4(a[3])))
+                .many(
+                        "width_bucket_numeric",
+                        (_, a) -> of(numeric(a[0]), numeric(a[1]), numeric(a[2]), int4(a[3])));
+    }
+
+    private static SqlException invalid(String message) {
+        return new SqlException(SqlState.INVALID_ARGUMENT_FOR_WIDTH_BUCKET_FUNCTION, message);
+    }
+
+    private static void check(int count, boolean hasNaN, boolean hasInfiniteBound) {
+        if (count <= 0) {
+            throw invalid("count must be greater than zero");
+        }
+        if (hasNaN) {
+            throw invalid("operand, lower bound, and upper bound cannot be NaN");
+        }
+        if (hasInfiniteBound) {
+            throw invalid("lower and upper bounds must be finite");
+        }
+    }
+
+    private static int above(int count) {
+        if (count == Integer.MAX_VALUE) {
+            throw IntegerWidth.INT4.outOfRange();
+        }
+        return count + 1;
+    }
+
+    private static int of(double operand, double lower, double upper, int count) {
+        check(
+                count,
+                Double.isNaN(operand) || Double.isNaN(lower) || Double.isNaN(upper),
+                Double.isInfinite(lower) || Double.isInfinite(upper));
+        if (lower == upper) {
+            throw invalid("lower bound cannot equal upper bound");
+        }
+        if (lower < upper ? operand < lower : operand > lower) {
+            return 0;
+        }
+        if (lower < upper ? operand >= upper : operand <= upper) {
+            return above(count);
+        }
+        double part =
+                Double.isInfinite(upper - lower)
+                        ? (operand / 2 - lower / 2) / (upper / 2 - lower / 2)
+                        : (operand - lower) / (upper - lower);
+        // The quotient may round to 1, which would be a lie.
+        return Math.min((int) (count * part), count - 1) + 1;
+    }
+
+    private static int of(Numeric operand, Numeric lower, Numeric upper, int count) {
+        check(
+                count,
+                operand.isNaN() || lower.isNaN() || upper.isNaN(),
+                lower.isInfinite() || upper.isInfinite());
+        int order = lower.compareTo(upper);
+        if (order == 0) {
+            throw invalid("lower bound cannot equal upper bound");
+        }
+        if (operand.compareTo(lower) * order > 0) {
+            return 0;
+        }
+        if (operand.compareTo(upper) * order <= 0) {
+            return above(count);
+        }
+        var from = lower.toBigDecimal();
+        return operand.toBigDecimal()
+                        .subtract(from)
+                        .multiply(BigDecimal.valueOf(count))
+                        .divide(upper.toBigDecimal().subtract(from), 0, RoundingMode.FLOOR)
+                        .intValue()
+                + 1;
+    }
+}

@@ -1,0 +1,138 @@
+package dev.mainstay.sql.function.regex;
+
+import dev.mainstay.sql.error.CheckedList;
+import java.util.List;
+
+/// An expression as a nondeterministic automaton: instructions that lead to others. Read forwards
+/// it matches the text; made backwards it matches the text from its end.
+final class NfaProgram {
+
+    /// Nested counts multiply, as in `((a{99}){99}){99}`.
+    private static final int MAX_SIZE = 100_000;
+
+    /// An instruction; the numbers are those of the instructions that follow.
+    sealed interface Step {
+
+        /// Takes one character of the set.
+        record Take(CharSet set, int next) implements Step {}
+
+        record Fork(int first, int second) implements Step {}
+
+        record At(RegexNode.Edge edge, int next) implements Step {}
+
+        /// Goes on if a match of its own begins here, or ends here.
+        record Look(Automaton automaton, boolean isNegative, int next) implements Step {}
+
+        record End() implements Step {}
+    }
+
+    private final List<Step> building = new CheckedList<>();
+    private final boolean isBackward;
+    private boolean hasLooks;
+
+    /// Whether places mean nothing: what a back reference repeats need not stand where the group
+    /// stood.
+    private boolean ignoresPlaces;
+
+    private final Step[] steps;
+    private final int start;
+
+    NfaProgram(RegexNode re, boolean isBackward) {
+        this.isBackward = isBackward;
+        start = add(re, add(new Step.End()));
+        steps = building.toArray(new Step[0]);
+        building.clear();
+    }
+
+    int size() {
+        return steps.length;
+    }
+
+    int start() {
+        return start;
+    }
+
+    Step step(int index) {
+        return steps[index];
+    }
+
+    boolean isBackward() {
+        return isBackward;
+    }
+
+    /// Whether a step depends on more than the characters next to it.
+    boolean hasLooks() {
+        return hasLooks;
+    }
+
+    private int add(Step step) {
+        if (building.size() == MAX_SIZE) {
+            throw RegexErrors.tooComplex();
+        }
+        building.add(step);
+        return building.size() - 1;
+    }
+
+    /// Answers where `re` begins if `next` follows it.
+    private int add(RegexNode re, int next) {
+        return switch (re) {
+            case RegexNode.One(var set) -> add(new Step.Take(set, next));
+            case RegexNode.Sequence(var parts) -> addAll(parts, next);
+            case RegexNode.Choice(var branches) -> {
+                int entry = add(branches.getLast(), next);
+                for (int i = branches.size() - 2; i >= 0; i--) {
+                    entry = add(new Step.Fork(add(branches.get(i), next), entry));
+                }
+                yield entry;
+            }
+            case RegexNode.Repeat repeat -> add(repeat, next);
+            case RegexNode.Group group -> add(group.part(), next);
+            case RegexNode.BackReference reference -> addAgain(reference, next);
+            case RegexNode.Place(var edge) -> ignoresPlaces ? next : add(new Step.At(edge, next));
+            case RegexNode.Look look -> ignoresPlaces ? next : add(look, next);
+        };
+    }
+
+    private int addAll(List<RegexNode> parts, int next) {
+        int entry = next;
+        for (var part : isBackward ? parts : parts.reversed()) {
+            entry = add(part, entry);
+        }
+        return entry;
+    }
+
+    private int add(RegexNode.Repeat repeat, int next) {
+        int entry = next;
+        int copies = repeat.min();
+        if (repeat.max() == RegexNode.UNLIMITED) {
+            // The fork is made first, to be led back to; then it learns where the part begins.
+            int fork = add(new Step.Fork(next, next));
+            int body = add(repeat.part(), fork);
+            building.set(fork, new Step.Fork(body, next));
+            entry = copies == 0 ? fork : body;
+            copies = Math.max(copies - 1, 0);
+        } else {
+            for (int i = repeat.min(); i < repeat.max(); i++) {
+                entry = add(new Step.Fork(add(repeat.part(), entry), next));
+            }
+        }
+        for (int i = 0; i < copies; i++) {
+            entry = add(repeat.part(), entry);
+        }
+        return entry;
+    }
+
+    private int addAgain(RegexNode.BackReference reference, int next) {
+        boolean before = ignoresPlaces;
+        ignoresPlaces = true;
+        int entry = add(reference.part(), next);
+        ignoresPlaces = before;
+        return entry;
+    }
+
+    private int add(RegexNode.Look look, int next) {
+        hasLooks = true;
+        var automaton = new Automaton(new NfaProgram(look.part(), look.isBehind()), false);
+        return add(new Step.Look(automaton, look.isNegative(), next));
+    }
+}

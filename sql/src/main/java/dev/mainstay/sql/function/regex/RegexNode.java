@@ -1,0 +1,129 @@
+package dev.mainstay.sql.function.regex;
+
+import java.util.List;
+
+/// A regular expression as a tree.
+sealed interface RegexNode {
+
+    /// Which of several possible ends a part prefers.
+    enum Preference {
+        NONE,
+        LONGER,
+        SHORTER
+    }
+
+    /// One character out of a set.
+    record One(CharSet set) implements RegexNode {}
+
+    /// One behind the other; none is the empty text.
+    record Sequence(List<RegexNode> parts) implements RegexNode {}
+
+    /// Two or more alternatives.
+    record Choice(List<RegexNode> branches) implements RegexNode {}
+
+    /// @param max [#UNLIMITED] for no end
+    record Repeat(RegexNode part, int min, int max, Preference preference) implements RegexNode {}
+
+    /// Capturing parentheses, numbered from 1.
+    record Group(int number, RegexNode part) implements RegexNode {}
+
+    /// What a group matched before, again. `part` is that group's expression.
+    record BackReference(int number, RegexNode part) implements RegexNode {}
+
+    /// A place between two characters.
+    record Place(Edge edge) implements RegexNode {}
+
+    /// `(?=…)` and its three sisters: a place before, or behind, what `part` matches, or not.
+    record Look(RegexNode part, boolean isBehind, boolean isNegative) implements RegexNode {}
+
+    int UNLIMITED = Integer.MAX_VALUE;
+
+    enum Edge {
+        TEXT_START,
+        TEXT_END,
+        LINE_START,
+        LINE_END,
+        WORD_START,
+        WORD_END,
+        WORD_EDGE,
+        NO_WORD_EDGE;
+
+        /// @param left,right what is there, a constant of [Side]
+        boolean isAt(Side left, Side right) {
+            boolean isWordLeft = left == Side.WORD;
+            boolean isWordRight = right == Side.WORD;
+            return switch (this) {
+                case TEXT_START -> left == Side.NOTHING;
+                case TEXT_END -> right == Side.NOTHING;
+                case LINE_START -> left == Side.NOTHING || left == Side.NEWLINE;
+                case LINE_END -> right == Side.NOTHING || right == Side.NEWLINE;
+                case WORD_START -> !isWordLeft && isWordRight;
+                case WORD_END -> isWordLeft && !isWordRight;
+                case WORD_EDGE -> isWordLeft != isWordRight;
+                case NO_WORD_EDGE -> isWordLeft == isWordRight;
+            };
+        }
+    }
+
+    /// What stands on one side of a place.
+    enum Side {
+        NOTHING,
+        NEWLINE,
+        WORD,
+        OTHER;
+
+        static Side of(int c) {
+            return c == '\n' ? NEWLINE : CharClass.isWord(c) ? WORD : OTHER;
+        }
+    }
+
+    /// Whether it holds a group or a back reference: then a match must be taken apart.
+    default boolean hasParts() {
+        return switch (this) {
+            case One _, Place _, Look _ -> false;
+            case Group _, BackReference _ -> true;
+            case Sequence(var parts) -> parts.stream().anyMatch(RegexNode::hasParts);
+            case Choice(var branches) -> branches.stream().anyMatch(RegexNode::hasParts);
+            case Repeat repeat -> repeat.part.hasParts();
+        };
+    }
+
+    /// An alternative prefers the longest; a sequence has the preference of its first part that has
+    /// one.
+    default Preference preference() {
+        return switch (this) {
+            case One _, Place _, Look _, BackReference _ -> Preference.NONE;
+            case Group group -> group.part.preference();
+            case Choice _ -> Preference.LONGER;
+            case Repeat repeat ->
+                    repeat.preference == Preference.NONE
+                            ? repeat.part.preference()
+                            : repeat.preference;
+            case Sequence(var parts) -> {
+                for (var part : parts) {
+                    if (part.preference() != Preference.NONE) {
+                        yield part.preference();
+                    }
+                }
+                yield Preference.NONE;
+            }
+        };
+    }
+
+    /// Whether parts with both preferences are in it.
+    default boolean isMixed() {
+        return prefers(Preference.LONGER) && prefers(Preference.SHORTER);
+    }
+
+    private boolean prefers(Preference wanted) {
+        return switch (this) {
+            case One _, Place _, Look _, BackReference _ -> false;
+            case Group group -> group.part.prefers(wanted);
+            case Choice(var branches) ->
+                    wanted == Preference.LONGER
+                            || branches.stream().anyMatch(branch -> branch.prefers(wanted));
+            case Repeat repeat -> repeat.preference == wanted || repeat.part.prefers(wanted);
+            case Sequence(var parts) -> parts.stream().anyMatch(part -> part.prefers(wanted));
+        };
+    }
+}

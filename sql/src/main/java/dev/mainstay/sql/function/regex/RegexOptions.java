@@ -1,0 +1,68 @@
+package dev.mainstay.sql.function.regex;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
+/// How a pattern is read, by the letters of a flags argument or of `(?…)`.
+///
+/// @param dialect a advanced, e extended, b basic, q literal text
+/// @param isExpanded white space and comments mean nothing
+/// @param isDotLimited `.` and `[^…]` do not match a newline
+/// @param hasLines `^` and `$` also match at newlines
+record RegexOptions(
+        char dialect,
+        boolean isAnyCase,
+        boolean isExpanded,
+        boolean isDotLimited,
+        boolean hasLines,
+        boolean isGlobal) {
+
+    static final RegexOptions DEFAULT = new RegexOptions('a', false, false, false, false, false);
+
+    static RegexOptions of(String flags) {
+        var options = DEFAULT;
+        for (int i = 0; i < flags.length(); i++) {
+            char c = flags.charAt(i);
+            if (c == 'g') {
+                options = options.withGlobal(true);
+            } else if ("becimnpqstwx".indexOf(c) < 0) {
+                throw invalid(Character.toString(flags.codePointAt(i)));
+            } else {
+                options = options.with(c);
+            }
+        }
+        return options;
+    }
+
+    static SqlException invalid(String flag) {
+        return new SqlException(
+                SqlState.INVALID_PARAMETER_VALUE,
+                "invalid regular expression option: \"" + flag + "\"");
+    }
+
+    RegexOptions with(char flag) {
+        return switch (flag) {
+            case 'b', 'e', 'q' ->
+                    new RegexOptions(flag, isAnyCase, isExpanded, isDotLimited, hasLines, isGlobal);
+            case 'c', 'i' ->
+                    new RegexOptions(
+                            dialect, flag == 'i', isExpanded, isDotLimited, hasLines, isGlobal);
+            case 't', 'x' ->
+                    new RegexOptions(
+                            dialect, isAnyCase, flag == 'x', isDotLimited, hasLines, isGlobal);
+            case 'm', 'n' -> withLines(true, true);
+            case 'p' -> withLines(true, false);
+            case 's' -> withLines(false, false);
+            case 'w' -> withLines(false, true);
+            default -> throw new IllegalArgumentException("no option " + flag);
+        };
+    }
+
+    private RegexOptions withLines(boolean limitsDot, boolean anchors) {
+        return new RegexOptions(dialect, isAnyCase, isExpanded, limitsDot, anchors, isGlobal);
+    }
+
+    RegexOptions withGlobal(boolean global) {
+        return new RegexOptions(dialect, isAnyCase, isExpanded, isDotLimited, hasLines, global);
+    }
+}

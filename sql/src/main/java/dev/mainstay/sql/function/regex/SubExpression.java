@@ -1,0 +1,240 @@
+package dev.mainstay.sql.function.regex;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// A part of an expression that takes its stretch of a match apart, to learn what its groups
+/// matched. That the part matches the stretch is known before; only back references can deny it.
+sealed interface SubExpression {
+
+    /// Whether it can be done; sets the groups of `run`.
+    boolean split(Run run, int start, int end);
+
+    /// The numbers of the groups inside.
+    List<Integer> groups();
+
+    /// One match: its text, and for each group where it began and ended, or -1.
+    final class Run {
+
+        /// Far more than a pattern without back references needs.
+        private static final int MAX_STEPS = 5_000_000;
+
+        private final CodePoints text;
+        private final int[] places;
+        private int steps;
+
+        Run(CodePoints text, int groups) {
+            this.text = text;
+            places = new int[2 * groups + 2];
+            Arrays.fill(places, -1);
+        }
+
+        int[] places() {
+            return places;
+        }
+
+        private void set(int group, int start, int end) {
+            places[2 * group] = start;
+            places[2 * group + 1] = end;
+        }
+
+        private void forget(SubExpression piece) {
+            for (int group : piece.groups()) {
+                set(group, -1, -1);
+            }
+        }
+
+        private void count() {
+            if (++steps > MAX_STEPS) {
+                throw RegexErrors.tooComplex();
+            }
+        }
+    }
+
+    /// Has no groups.
+    record Plain() implements SubExpression {
+
+        @Override
+        public boolean split(Run run, int start, int end) {
+            return true;
+        }
+
+        @Override
+        public List<Integer> groups() {
+            return List.of();
+        }
+    }
+
+    record Group(int number, SubExpression part, List<Integer> groups) implements SubExpression {
+
+        @Override
+        public boolean split(Run run, int start, int end) {
+            if (!part.split(run, start, end)) {
+                return false;
+            }
+            run.set(number, start, end);
+            return true;
+        }
+    }
+
+    record Again(int group, boolean isAnyCase) implements SubExpression {
+
+        @Override
+        public boolean split(Run run, int start, int end) {
+            run.count();
+            int from = run.places[2 * group];
+            int length = run.places[2 * group + 1] - from;
+            if (from < 0 || length != end - start) {
+                return false;
+            }
+            for (int i = 0; i < length; i++) {
+                int a = run.text.at(from + i);
+                int b = run.text.at(start + i);
+                if (a != b && !(isAnyCase && CharSet.ofAnyCase(a).contains(b))) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public List<Integer> groups() {
+            return List.of();
+        }
+    }
+
+    /// Two parts: the first takes as much, or as little, as the second allows.
+    ///
+    /// @param left where the first may end
+    /// @param right where the second may begin, seen from its end
+    record Pair(
+            SubExpression first,
+            SubExpression second,
+            Automaton left,
+            Automaton right,
+            boolean isShorter,
+            List<Integer> groups)
+            implements SubExpression {
+
+        @Override
+        public boolean split(Run run, int start, int end) {
+            var middles = left.ends(run.text, start, end);
+            middles.and(right.ends(run.text, end, start));
+            int middle = isShorter ? middles.nextSetBit(start) : middles.previousSetBit(end);
+            while (middle >= 0) {
+                run.count();
+                if (first.split(run, start, middle) && second.split(run, middle, end)) {
+                    return true;
+                }
+                run.forget(this);
+                middle =
+                        isShorter
+                                ? middles.nextSetBit(middle + 1)
+                                : middle == 0 ? -1 : middles.previousSetBit(middle - 1);
+            }
+            return false;
+        }
+    }
+
+    /// The first alternative that matches the whole stretch.
+    record Choice(List<SubExpression> branches, List<Automaton> automata, List<Integer> groups)
+            implements SubExpression {
+
+        @Override
+        public boolean split(Run run, int start, int end) {
+            for (int i = 0; i < branches.size(); i++) {
+                run.count();
+                if (automata.get(i).matches(run.text, start, end)) {
+                    if (branches.get(i).split(run, start, end)) {
+                        return true;
+                    }
+                    run.forget(this);
+                }
+            }
+            return false;
+        }
+    }
+
+    /// A part again and again; its groups tell of the last time.
+    ///
+    /// @param once where one time may end
+    /// @param rest where the rest may begin, seen from its end
+    record Repeat(
+            SubExpression part,
+            int min,
+            int max,
+            Automaton once,
+            Automaton rest,
+            boolean isShorter,
+            boolean isCertain,
+            List<Integer> groups)
+            implements SubExpression {
+
+        private static final int MAX_DEPTH = 1_000;
+
+        @Override
+        public boolean split(Run run, int start, int end) {
+            if (start == end && min == 0) {
+                return !once.matches(run.text, start, end) || part.split(run, start, end);
+            }
+            return (isCertain && max == RegexNode.UNLIMITED)
+                    ? splitLast(run, start, end)
+                    : split(run, start, end, 0, new HashSet<>());
+        }
+
+        /// Without back references only the last time matters, and each one before can be chosen
+        /// for good.
+        private boolean splitLast(Run run, int start, int end) {
+            var possible = rest.ends(run.text, end, start);
+            int at = start;
+            while (true) {
+                int next = next(once.ends(run.text, at, end), possible, at, end);
+                if (next == end) {
+                    return part.split(run, at, end);
+                }
+                at = next;
+            }
+        }
+
+        private int next(BitSet ends, BitSet possible, int at, int end) {
+            ends.clear(at);
+            ends.and(possible);
+            return isShorter ? ends.nextSetBit(at) : ends.previousSetBit(end);
+        }
+
+        private boolean split(Run run, int at, int end, int times, Set<Long> failed) {
+            long key = (long) times << 32 | at;
+            if (times == max || times > MAX_DEPTH || failed.contains(key)) {
+                if (times > MAX_DEPTH) {
+                    throw RegexErrors.tooComplex();
+                }
+                return false;
+            }
+            var ends = once.ends(run.text, at, end);
+            if (min - times <= end - at) {
+                ends.clear(at);
+            }
+            int next = isShorter ? ends.nextSetBit(at) : ends.previousSetBit(end);
+            while (next >= 0) {
+                run.count();
+                run.forget(this);
+                if (part.split(run, at, next)
+                        && ((next == end && times + 1 >= min)
+                                || split(run, next, end, times + 1, failed))) {
+                    return true;
+                }
+                next =
+                        isShorter
+                                ? ends.nextSetBit(next + 1)
+                                : next == 0 ? -1 : ends.previousSetBit(next - 1);
+            }
+            if (isCertain) {
+                failed.add(key);
+            }
+            return false;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package dev.mainstay.sql.function.text;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
+/// The part that SUBSTRING takes, from `start` to `end`, both counted from 0 and within the length.
+/// What lies before the first place shortens it.
+record SubstringRange(int start, int end) {
+
+    static SubstringRange of(int from, int count, int length) {
+        if (count < 0) {
+            throw TextErrors.negativeLength();
+        }
+        return of((long) from - 1, (long) from - 1 + count, length);
+    }
+
+    static SubstringRange of(int from, int length) {
+        return of((long) from - 1, length, length);
+    }
+
+    private static SubstringRange of(long start, long end, int length) {
+        int first = Math.clamp(start, 0, length);
+        return new SubstringRange(first, Math.clamp(end, first, length));
+    }
+
+    /// What OVERLAY replaces: it must begin at 1 or later.
+    static SubstringRange ofOverlay(int from, int count, int length) {
+        if (from <= 0) {
+            throw TextErrors.negativeLength();
+        }
+        if ((long) from + count > Integer.MAX_VALUE) {
+            throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "integer out of range");
+        }
+        int start = Math.min(from - 1, length);
+        return new SubstringRange(start, Math.clamp((long) from - 1 + count, 0, length));
+    }
+}

@@ -1,0 +1,24 @@
+package dev.mainstay.sql.kind;
+
+/// `pg_depend.deptype`: what dropping an object does to an object that depends on it.
+public enum DependencyType implements LetterCode {
+    NORMAL('n'),
+    AUTO('a'),
+    INTERNAL('i'),
+    EXTENSION('e');
+
+    private final char letter;
+
+    DependencyType(char letter) {
+        this.letter = letter;
+    }
+
+    public static DependencyType of(char letter) {
+        return LetterCode.find(values(), letter);
+    }
+
+    @Override
+    public char letter() {
+        return letter;
+    }
+}

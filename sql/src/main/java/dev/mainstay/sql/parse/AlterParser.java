@@ -1,0 +1,108 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.DropBehavior;
+import dev.mainstay.sql.ast.ObjectStmt.AlterObjectSchemaStmt;
+import dev.mainstay.sql.ast.ObjectStmt.AlterOwnerStmt;
+import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
+import dev.mainstay.sql.ast.ObjectStmt.RenameStmt;
+import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.ast.SessionStmt.AlterSystemStmt;
+import dev.mainstay.sql.ast.Statement;
+import org.jspecify.annotations.Nullable;
+
+/// ALTER, by the kind of what is altered.
+final class AlterParser {
+
+    private AlterParser() {}
+
+    static Statement read(Tokens t) {
+        t.expect(ALTER);
+        switch (t.peek()) {
+            case ROLE, USER, GROUP -> {
+                return t.is(USER, MAPPING)
+                        ? UnsupportedParser.read(t, "ALTER")
+                        : RoleParser.alter(t);
+            }
+            case DEFAULT -> {
+                return GrantParser.defaults(t);
+            }
+            case SYSTEM -> {
+                t.skip();
+                return new AlterSystemStmt(SettingParser.setOrReset(t));
+            }
+            case DATABASE -> {
+                t.skip();
+                return DatabaseParser.alter(t);
+            }
+            default -> {}
+        }
+        if (t.is(COLUMN) || t.is(CONSTRAINT) || t.is(CAST)) {
+            throw t.syntaxError();
+        }
+        var from = t.index();
+        var kind = ObjectParser.anyKind(t);
+        return switch (kind) {
+            case TABLE, VIEW, MATVIEW, INDEX, SEQUENCE, FOREIGN_TABLE ->
+                    AlterTableParser.read(t, kind);
+            case FUNCTION, PROCEDURE, ROUTINE -> RoutineParser.alter(t, kind);
+            case TYPE -> TypeParser.alter(t);
+            case DOMAIN -> TypeParser.alterDomain(t);
+            default -> named(t, kind, from);
+        };
+    }
+
+    /// Kinds of which only the name, the schema and the owner can be altered here.
+    private static Statement named(Tokens t, ObjectType kind, int from) {
+        var canBeMissing = kind == ObjectType.POLICY || kind == ObjectType.STATISTIC_EXT;
+        var ifExists = canBeMissing && NameParser.ifExists(t);
+        var object = ObjectParser.name(t, kind);
+        var statement = common(t, kind, object, ifExists);
+        if (statement != null) {
+            return statement;
+        }
+        switch (kind) {
+            case SCHEMA,
+                    LANGUAGE,
+                    CONVERSION,
+                    AGGREGATE,
+                    RULE,
+                    LARGEOBJECT,
+                    TABCONSTRAINT,
+                    COLUMN ->
+                    throw t.syntaxError();
+            default -> t.rewind(from);
+        }
+        return UnsupportedParser.read(t, "ALTER");
+    }
+
+    /// RENAME TO, OWNER TO and SET SCHEMA; null if something else follows.
+    static @Nullable Statement common(
+            Tokens t, ObjectType kind, ObjectWithArgs object, boolean ifExists) {
+        if (t.accept(RENAME)) {
+            t.expect(TO);
+            return new RenameStmt(
+                    kind,
+                    null,
+                    null,
+                    object,
+                    null,
+                    NameParser.column(t),
+                    DropBehavior.RESTRICT,
+                    ifExists);
+        }
+        if (t.accept(OWNER)) {
+            t.expect(TO);
+            return new AlterOwnerStmt(kind, object, NameParser.role(t));
+        }
+        if (t.is(SET, SCHEMA)) {
+            t.skip(2);
+            return new AlterObjectSchemaStmt(kind, null, object, NameParser.column(t), ifExists);
+        }
+        if (t.is(DEPENDS) || t.is(NO, DEPENDS)) {
+            return UnsupportedParser.rest(t, "ALTER " + kind.words());
+        }
+        return null;
+    }
+}

@@ -1,0 +1,235 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.BlockStep.Into;
+import dev.mainstay.sql.error.SqlException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The tokens of PL/pgSQL, whose words are no keywords of SQL, and the pieces of SQL between them.
+final class BlockTokens {
+
+    final Tokens t;
+    private final String text;
+
+    /// Where the last line that was asked for begins, and its number.
+    private int lineStart;
+
+    private int line = 1;
+
+    BlockTokens(Tokens t, String text) {
+        this.t = t;
+        this.text = text;
+    }
+
+    /// The line of the present token.
+    int line() {
+        int location = t.location();
+        if (location < lineStart) {
+            lineStart = 0;
+            line = 1;
+        }
+        for (int end = text.indexOf('\n', lineStart);
+                end >= 0 && end < location;
+                end = text.indexOf('\n', lineStart)) {
+            lineStart = end + 1;
+            line++;
+        }
+        return line;
+    }
+
+    boolean isWord(String word) {
+        return !t.is(SCONST)
+                && !t.is(EOF)
+                && text.charAt(t.location()) != '"'
+                && word.equalsIgnoreCase(t.value());
+    }
+
+    boolean acceptWord(String word) {
+        boolean is = isWord(word);
+        if (is) {
+            t.skip();
+        }
+        return is;
+    }
+
+    void expectWord(String word) {
+        if (!acceptWord(word)) {
+            throw t.syntaxError();
+        }
+    }
+
+    boolean isSign(String sign) {
+        return t.is(OP) && t.value().equals(sign);
+    }
+
+    /// A name, or a word that is one here.
+    String name() {
+        boolean isName =
+                !t.is(EOF)
+                        && !t.is(SCONST)
+                        && (text.charAt(t.location()) == '"'
+                                || Character.isUnicodeIdentifierStart(text.charAt(t.location()))
+                                || text.charAt(t.location()) == '_');
+        if (!isName) {
+            throw t.syntaxError();
+        }
+        return t.take();
+    }
+
+    /// The text up to one of these tokens outside of all parentheses, or to the semicolon.
+    String until(Token... ends) {
+        return until(() -> {
+            for (var end : ends) {
+                if (t.is(end)) {
+                    return true;
+                }
+            }
+            return false;
+        });
+    }
+
+    String untilWord(String... words) {
+        return until(() -> {
+            for (var word : words) {
+                if (isWord(word)) {
+                    return true;
+                }
+            }
+            return false;
+        });
+    }
+
+    String until(BooleanSupplier isEnd) {
+        int from = t.location();
+        skip(isEnd);
+        if (t.location() == from) {
+            throw t.syntaxError();
+        }
+        return text.substring(from, t.lastEnd());
+    }
+
+    private void skip(BooleanSupplier isEnd) {
+        int depth = 0;
+        while (!t.is(EOF) && (depth > 0 || !(t.is(SEMICOLON) || isEnd.getAsBoolean()))) {
+            depth += step();
+            t.skip();
+        }
+    }
+
+    /// How the present token changes the depth.
+    private int step() {
+        return switch (t.peek()) {
+            case LPAREN, LBRACKET, CASE -> 1;
+            case RPAREN, RBRACKET, END -> -1;
+            default -> 0;
+        };
+    }
+
+    /// Whether a token stands before the word, outside of parentheses.
+    boolean comesBefore(Token wanted, String word) {
+        int begin = t.index();
+        skip(() -> t.is(wanted) || isWord(word));
+        boolean isThere = t.is(wanted);
+        t.rewind(begin);
+        return isThere;
+    }
+
+    /// A statement of SQL; `INTO` is taken out of it, so that all else keeps its place.
+    record Statement(String text, @Nullable Into into) {}
+
+    Statement statement() {
+        int from = t.location();
+        var found = new StringBuilder();
+        int copied = from;
+        Into into = null;
+        int depth = 0;
+        Token before = null;
+        while (!t.is(EOF) && (depth > 0 || !t.is(SEMICOLON))) {
+            boolean isInto =
+                    t.is(INTO) && depth == 0 && before != null && before != INSERT && !isMerge();
+            if (isInto) {
+                if (into != null) {
+                    throw t.error("INTO specified more than once");
+                }
+                int start = t.location();
+                found.append(text, copied, start);
+                into = into();
+                copied = t.is(EOF) ? text.length() : t.location();
+                found.append(" ".repeat(copied - start));
+                before = INTO;
+                continue;
+            }
+            depth += step();
+            before = t.peek();
+            t.skip();
+        }
+        if (copied < t.lastEnd()) {
+            found.append(text, copied, t.lastEnd());
+        }
+        return new Statement(found.toString().stripTrailing(), into);
+    }
+
+    private boolean isMerge() {
+        int at = t.index();
+        return at > 0 && t.kind(at - 1) == MERGE;
+    }
+
+    /// From INTO on.
+    Into into() {
+        t.expect(INTO);
+        boolean isStrict = acceptWord("strict");
+        return new Into(targets(), isStrict);
+    }
+
+    List<String> targets() {
+        var targets = new ArrayList<String>();
+        do {
+            targets.add(target());
+        } while (t.accept(COMMA));
+        return targets;
+    }
+
+    /// `a`, `a.b`, `a[1].c`.
+    String target() {
+        int from = t.location();
+        if (t.is(PARAM)) {
+            t.skip();
+        } else {
+            name();
+        }
+        while (t.is(DOT) || t.is(LBRACKET)) {
+            if (t.accept(DOT)) {
+                name();
+            } else {
+                t.skip();
+                skip(() -> t.is(RBRACKET));
+                t.expect(RBRACKET);
+            }
+        }
+        return text.substring(from, t.lastEnd());
+    }
+
+    /// Whether `target :=` stands here.
+    boolean isAssignment() {
+        var next = t.peek(1);
+        if (next == COLON_EQUALS || next == EQUALS) {
+            return true;
+        }
+        if (next != DOT && next != LBRACKET) {
+            return false;
+        }
+        int begin = t.index();
+        try {
+            target();
+            return t.is(COLON_EQUALS) || t.is(EQUALS);
+        } catch (SqlException _) {
+            return false;
+        } finally {
+            t.rewind(begin);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.Constant;
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.Expression.CollateClause;
+import dev.mainstay.sql.ast.TableElement.ColumnDef;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Columns as CREATE TABLE, ALTER TABLE and CREATE DOMAIN define them.
+final class ColumnParser {
+
+    /// What stands behind a column's type.
+    record Qualifiers(@Nullable CollateClause collation, List<Constraint> constraints) {}
+
+    private ColumnParser() {}
+
+    static ColumnDef read(Tokens t) {
+        var location = t.location();
+        var name = NameParser.column(t);
+        var type = TypeNameParser.read(t);
+        String compression = null;
+        if (t.accept(COMPRESSION)) {
+            compression = t.is(DEFAULT) ? t.take() : NameParser.column(t);
+        }
+        var foreign = t.is(OPTIONS) ? genericOptions(t) : List.<DefElem>of();
+        var rest = qualifiers(t);
+        return new ColumnDef(
+                name, type, compression, null, rest.collation, rest.constraints, foreign, location);
+    }
+
+    /// `name [WITH OPTIONS] constraints`, for a table of a composite type and for a partition.
+    static ColumnDef typed(Tokens t) {
+        var location = t.location();
+        var name = NameParser.column(t);
+        if (t.accept(WITH)) {
+            t.expect(OPTIONS);
+        }
+        var rest = qualifiers(t);
+        return new ColumnDef(
+                name, null, null, null, rest.collation, rest.constraints, List.of(), location);
+    }
+
+    /// `OPTIONS (name 'value', …)`; with ADD, SET or DROP before each where they are altered.
+    static List<DefElem> genericOptions(Tokens t) {
+        t.expect(OPTIONS, LPAREN);
+        var list = new ArrayList<DefElem>();
+        do {
+            var isAction = (t.is(ADD) || t.is(SET) || t.is(DROP)) && t.peek(1).isWord();
+            var isDropped = isAction && t.is(DROP);
+            if (isAction) {
+                t.skip();
+            }
+            var location = t.location();
+            var name = NameParser.label(t);
+            list.add(
+                    isDropped
+                            ? DefinitionParser.option(name, (Constant) null, location)
+                            : DefinitionParser.option(name, t.expect(SCONST), location));
+        } while (t.accept(COMMA));
+        t.expect(RPAREN);
+        return list;
+    }
+
+    static Qualifiers qualifiers(Tokens t) {
+        CollateClause collation = null;
+        var constraints = new ArrayList<Constraint>();
+        var attributes = new ConstraintAttributes();
+        while (true) {
+            if (t.is(COLLATE)) {
+                if (collation != null) {
+                    throw Tokens.error("multiple COLLATE clauses not allowed", t.location());
+                }
+                collation = DefinitionParser.collation(t);
+            } else if (!attributes.read(t, constraints)) {
+                var constraint = ConstraintParser.ofColumn(t);
+                if (constraint == null) {
+                    return new Qualifiers(collation, constraints);
+                }
+                constraints.add(constraint);
+                attributes = new ConstraintAttributes();
+            }
+        }
+    }
+}

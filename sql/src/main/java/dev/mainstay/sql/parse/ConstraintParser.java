@@ -1,0 +1,419 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.TableElement.Attributes;
+import dev.mainstay.sql.ast.TableElement.ConstrType;
+import dev.mainstay.sql.ast.TableElement.Constraint;
+import dev.mainstay.sql.ast.TableElement.Exclusion;
+import dev.mainstay.sql.kind.IdentityKind;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Constraints of columns, tables and domains.
+final class ConstraintParser {
+
+    /// Which attributes a kind of constraint can have.
+    private record Allowed(String kind, boolean deferrable, boolean notValid, boolean noInherit) {}
+
+    private static final Allowed OF_CHECK = new Allowed("CHECK", false, true, true);
+    private static final Allowed OF_UNIQUE = new Allowed("UNIQUE", true, false, false);
+    private static final Allowed OF_PRIMARY = new Allowed("PRIMARY KEY", true, false, false);
+    private static final Allowed OF_EXCLUDE = new Allowed("EXCLUDE", true, false, false);
+    private static final Allowed OF_FOREIGN = new Allowed("FOREIGN KEY", true, true, false);
+    private static final Allowed OF_TRIGGER = new Allowed("TRIGGER", true, false, false);
+    private static final Allowed OF_ALTER = new Allowed("FOREIGN KEY", true, false, false);
+
+    private ConstraintParser() {}
+
+    /// Whether a table's constraint begins here.
+    static boolean isTables(Tokens t) {
+        return switch (t.peek()) {
+            case CONSTRAINT, CHECK, UNIQUE, PRIMARY, FOREIGN -> true;
+            case EXCLUDE -> t.peek(1) == LPAREN || t.peek(1) == USING;
+            default -> false;
+        };
+    }
+
+    /// A table's constraint.
+    static Constraint ofTable(Tokens t) {
+        var location = t.location();
+        var name = DefinitionParser.name(t, CONSTRAINT);
+        var word = t.peek();
+        t.skip();
+        return switch (word) {
+            case CHECK -> {
+                var check = expression(t, ConstrType.CHECK, name, location);
+                yield check.withAttributes(attributes(t, OF_CHECK));
+            }
+            case UNIQUE -> key(t, ConstrType.UNIQUE, name, location);
+            case PRIMARY -> {
+                t.expect(KEY);
+                yield key(t, ConstrType.PRIMARY, name, location);
+            }
+            case EXCLUDE -> exclusion(t, name, location);
+            case FOREIGN -> {
+                t.expect(KEY);
+                var columns = NameParser.inParentheses(t);
+                t.expect(REFERENCES);
+                yield foreign(t, name, columns, location).withAttributes(attributes(t, OF_FOREIGN));
+            }
+            default -> {
+                t.rewind(t.index() - 1);
+                throw t.syntaxError();
+            }
+        };
+    }
+
+    private static Constraint plain(
+            ConstrType type, @Nullable String name, @Nullable Expression value, int location) {
+        return new Constraint(
+                type,
+                name,
+                value,
+                IdentityKind.NONE,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                false,
+                null,
+                Attributes.NONE,
+                location);
+    }
+
+    private static Constraint expression(
+            Tokens t, ConstrType type, @Nullable String name, int location) {
+        t.expect(LPAREN);
+        var value = ExpressionParser.any(t);
+        t.expect(RPAREN);
+        return plain(type, name, value, location);
+    }
+
+    private static boolean nullsNotDistinct(Tokens t) {
+        if (!t.accept(NULLS)) {
+            return false;
+        }
+        var isNot = t.accept(NOT);
+        t.expect(DISTINCT);
+        return isNot;
+    }
+
+    private static Constraint key(Tokens t, ConstrType type, @Nullable String name, int location) {
+        var allowed = type == ConstrType.UNIQUE ? OF_UNIQUE : OF_PRIMARY;
+        if (t.accept(USING)) {
+            t.expect(INDEX);
+            var index = NameParser.column(t);
+            return new Constraint(
+                    type,
+                    name,
+                    null,
+                    IdentityKind.NONE,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    index,
+                    null,
+                    null,
+                    null,
+                    false,
+                    null,
+                    attributes(t, allowed),
+                    location);
+        }
+        var isNotDistinct = type == ConstrType.UNIQUE && nullsNotDistinct(t);
+        var columns = NameParser.inParentheses(t);
+        return index(t, type, name, columns, List.of(), null, isNotDistinct, allowed, location);
+    }
+
+    /// What all constraints with an index have in common, from INCLUDE on.
+    private static Constraint index(
+            Tokens t,
+            ConstrType type,
+            @Nullable String name,
+            List<String> columns,
+            List<Exclusion> exclusions,
+            @Nullable String method,
+            boolean isNotDistinct,
+            @Nullable Allowed allowed,
+            int location) {
+        var including =
+                allowed != null && t.accept(INCLUDE)
+                        ? NameParser.inParentheses(t)
+                        : List.<String>of();
+        var options = t.accept(WITH) ? DefinitionParser.list(t) : List.<DefElem>of();
+        String space = null;
+        if (t.accept(USING)) {
+            t.expect(INDEX, TABLESPACE);
+            space = NameParser.column(t);
+        }
+        Expression where = null;
+        if (type == ConstrType.EXCLUSION && t.accept(WHERE)) {
+            t.expect(LPAREN);
+            where = ExpressionParser.any(t);
+            t.expect(RPAREN);
+        }
+        return new Constraint(
+                type,
+                name,
+                null,
+                IdentityKind.NONE,
+                columns,
+                including,
+                exclusions,
+                options,
+                null,
+                space,
+                method,
+                where,
+                isNotDistinct,
+                null,
+                allowed == null ? Attributes.NONE : attributes(t, allowed),
+                location);
+    }
+
+    private static Constraint exclusion(Tokens t, @Nullable String name, int location) {
+        var method = DefinitionParser.name(t, USING);
+        t.expect(LPAREN);
+        var items = new ArrayList<Exclusion>();
+        do {
+            var element = IndexParser.element(t);
+            t.expect(WITH);
+            items.add(
+                    new Exclusion(
+                            element,
+                            t.is(OPERATOR, LPAREN)
+                                    ? NameParser.qualifiedOperator(t)
+                                    : NameParser.operator(t)));
+        } while (t.accept(COMMA));
+        t.expect(RPAREN);
+        return index(
+                t,
+                ConstrType.EXCLUSION,
+                name,
+                List.of(),
+                items,
+                method,
+                false,
+                OF_EXCLUDE,
+                location);
+    }
+
+    private static Constraint foreign(
+            Tokens t, @Nullable String name, List<String> columns, int location) {
+        return new Constraint(
+                ConstrType.FOREIGN,
+                name,
+                null,
+                IdentityKind.NONE,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                null,
+                null,
+                false,
+                ForeignKeyParser.read(t, columns),
+                Attributes.NONE,
+                location);
+    }
+
+    /// What ALTER CONSTRAINT sets.
+    static Attributes altered(Tokens t) {
+        return attributes(t, OF_ALTER);
+    }
+
+    /// Of CREATE CONSTRAINT TRIGGER; all other triggers have none.
+    static Attributes ofTrigger(Tokens t, boolean isConstraint) {
+        return isConstraint ? attributes(t, OF_TRIGGER) : Attributes.NONE;
+    }
+
+    private static Attributes attributes(Tokens t, Allowed allowed) {
+        Boolean isDeferrable = null;
+        Boolean isDeferred = null;
+        var isNotValid = false;
+        var isNoInherit = false;
+        while (true) {
+            var location = t.location();
+            var isNot = t.is(NOT) && (t.peek(1) == DEFERRABLE || t.peek(1) == VALID);
+            if (isNot) {
+                t.skip();
+            }
+            if (t.accept(DEFERRABLE)) {
+                refuseConflict(isDeferrable != null && isDeferrable == isNot, location);
+                isDeferrable = !isNot;
+            } else if (isNot) {
+                t.expect(VALID);
+                isNotValid = true;
+            } else if (t.accept(INITIALLY)) {
+                var isLate = t.accept(DEFERRED);
+                if (!isLate) {
+                    t.expect(IMMEDIATE);
+                }
+                refuseConflict(isDeferred != null && isDeferred != isLate, location);
+                isDeferred = isLate;
+            } else if (t.accept(NO)) {
+                t.expect(INHERIT);
+                isNoInherit = true;
+            } else {
+                break;
+            }
+            if (Boolean.TRUE.equals(isDeferred) && Boolean.FALSE.equals(isDeferrable)) {
+                throw Tokens.error(
+                        "constraint declared INITIALLY DEFERRED must be DEFERRABLE", location);
+            }
+        }
+        var isLate = Boolean.TRUE.equals(isDeferred);
+        refuse(
+                allowed,
+                !allowed.deferrable && (isLate || Boolean.TRUE.equals(isDeferrable)),
+                "DEFERRABLE");
+        refuse(allowed, !allowed.notValid && isNotValid, "NOT VALID");
+        refuse(allowed, !allowed.noInherit && isNoInherit, "NO INHERIT");
+        return new Attributes(
+                isLate || Boolean.TRUE.equals(isDeferrable), isLate, isNoInherit, isNotValid);
+    }
+
+    private static void refuseConflict(boolean isConflict, int location) {
+        if (isConflict) {
+            throw Tokens.error("conflicting constraint properties", location);
+        }
+    }
+
+    private static void refuse(Allowed allowed, boolean isRefused, String attribute) {
+        if (isRefused) {
+            throw Tokens.unsupported(
+                    allowed.kind + " constraints cannot be marked " + attribute, -1);
+        }
+    }
+
+    /// UNIQUE or PRIMARY KEY of a column.
+    private static Constraint key(
+            Tokens t, ConstrType type, @Nullable String name, boolean isNotDistinct, int location) {
+        return index(t, type, name, List.of(), List.of(), null, isNotDistinct, null, location);
+    }
+
+    /// The next constraint of a column, or null if none begins here.
+    static @Nullable Constraint ofColumn(Tokens t) {
+        var location = t.location();
+        var name = DefinitionParser.name(t, CONSTRAINT);
+        return switch (t.peek()) {
+            case NOT -> {
+                t.skip();
+                t.expect(NULL);
+                yield plain(ConstrType.NOTNULL, name, null, location);
+            }
+            case NULL -> {
+                t.skip();
+                yield plain(ConstrType.NULL, name, null, location);
+            }
+            case UNIQUE -> {
+                t.skip();
+                yield key(t, ConstrType.UNIQUE, name, nullsNotDistinct(t), location);
+            }
+            case PRIMARY -> {
+                t.skip();
+                t.expect(KEY);
+                yield key(t, ConstrType.PRIMARY, name, false, location);
+            }
+            case CHECK -> {
+                t.skip();
+                var check = expression(t, ConstrType.CHECK, name, location);
+                yield t.accept(NO, INHERIT)
+                        ? check.withAttributes(new Attributes(false, false, true, false))
+                        : check;
+            }
+            case DEFAULT -> {
+                t.skip();
+                yield plain(ConstrType.DEFAULT, name, ExpressionParser.restricted(t), location);
+            }
+            case GENERATED -> {
+                t.skip();
+                yield generated(t, name, location);
+            }
+            case REFERENCES -> {
+                t.skip();
+                yield foreign(t, name, List.of(), location);
+            }
+            default -> {
+                if (name != null) {
+                    throw t.syntaxError();
+                }
+                yield null;
+            }
+        };
+    }
+
+    /// ALWAYS or BY DEFAULT.
+    static IdentityKind generatedWhen(Tokens t) {
+        if (t.accept(ALWAYS)) {
+            return IdentityKind.ALWAYS;
+        }
+        t.expect(BY, DEFAULT);
+        return IdentityKind.BY_DEFAULT;
+    }
+
+    private static Constraint generated(Tokens t, @Nullable String name, int location) {
+        var place = t.location();
+        var when = generatedWhen(t);
+        t.expect(AS);
+        if (t.accept(IDENTITY)) {
+            return identity(t, name, when, location);
+        }
+        var value = expression(t, ConstrType.GENERATED, name, location);
+        t.expect(STORED);
+        if (when != IdentityKind.ALWAYS) {
+            throw Tokens.error("for a generated column, GENERATED ALWAYS must be specified", place);
+        }
+        return generated(ConstrType.GENERATED, name, value.rawExpr(), when, List.of(), location);
+    }
+
+    /// An identity column, from the options of its sequence on.
+    static Constraint identity(Tokens t, @Nullable String name, IdentityKind when, int location) {
+        List<DefElem> options = List.of();
+        if (t.accept(LPAREN)) {
+            options = DefinitionParser.sequence(t);
+            if (options.isEmpty()) {
+                throw t.syntaxError();
+            }
+            t.expect(RPAREN);
+        }
+        return generated(ConstrType.IDENTITY, name, null, when, options, location);
+    }
+
+    private static Constraint generated(
+            ConstrType type,
+            @Nullable String name,
+            @Nullable Expression value,
+            IdentityKind when,
+            List<DefElem> options,
+            int location) {
+        return new Constraint(
+                type,
+                name,
+                value,
+                when,
+                List.of(),
+                List.of(),
+                List.of(),
+                options,
+                null,
+                null,
+                null,
+                null,
+                false,
+                null,
+                Attributes.NONE,
+                location);
+    }
+}

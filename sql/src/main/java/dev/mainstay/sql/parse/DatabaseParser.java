@@ -1,0 +1,158 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.Constant;
+import dev.mainstay.sql.ast.Constant.IntegerValue;
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseSetStmt;
+import dev.mainstay.sql.ast.ObjectStmt.AlterDatabaseStmt;
+import dev.mainstay.sql.ast.ObjectStmt.CreateExtensionStmt;
+import dev.mainstay.sql.ast.ObjectStmt.CreateSchemaStmt;
+import dev.mainstay.sql.ast.ObjectStmt.CreatedbStmt;
+import dev.mainstay.sql.ast.ObjectStmt.DropdbStmt;
+import dev.mainstay.sql.ast.ObjectStmt.ObjectWithArgs;
+import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.ast.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Databases, schemas and extensions.
+final class DatabaseParser {
+
+    private DatabaseParser() {}
+
+    /// From DATABASE on.
+    static CreatedbStmt create(Tokens t) {
+        t.expect(DATABASE);
+        var name = NameParser.column(t);
+        t.accept(WITH);
+        return new CreatedbStmt(name, options(t));
+    }
+
+    /// Options as CREATE DATABASE has them: `name [=] value`, without commas.
+    private static List<DefElem> options(Tokens t) {
+        var options = new ArrayList<DefElem>();
+        while (true) {
+            var location = t.location();
+            String name;
+            if (t.accept(CONNECTION)) {
+                t.expect(LIMIT);
+                name = "connection_limit";
+            } else if (isOption(t.peek())) {
+                name = t.take();
+            } else {
+                return options;
+            }
+            t.accept(EQUALS);
+            if (t.accept(DEFAULT)) {
+                options.add(DefinitionParser.option(name, (Constant) null, location));
+            } else if (t.is(ICONST) || t.is(PLUS) || t.is(MINUS)) {
+                options.add(
+                        DefinitionParser.option(
+                                name,
+                                new IntegerValue(DefinitionParser.signedInteger(t)),
+                                location));
+            } else {
+                options.add(DefinitionParser.option(name, SettingParser.word(t), location));
+            }
+        }
+    }
+
+    private static boolean isOption(Token token) {
+        return switch (token) {
+            case IDENT, ENCODING, LOCATION, OWNER, TABLESPACE, TEMPLATE -> true;
+            default -> false;
+        };
+    }
+
+    /// From the name on.
+    static DropdbStmt drop(Tokens t) {
+        var ifExists = NameParser.ifExists(t);
+        var name = NameParser.column(t);
+        var options = new ArrayList<DefElem>();
+        if (t.is(WITH) || t.is(LPAREN)) {
+            t.accept(WITH);
+            t.expect(LPAREN);
+            do {
+                var location = t.location();
+                options.add(DefinitionParser.option(t.expect(FORCE), true, location));
+            } while (t.accept(COMMA));
+            t.expect(RPAREN);
+        }
+        return new DropdbStmt(name, ifExists, options);
+    }
+
+    /// From the name on.
+    static Statement alter(Tokens t) {
+        var location = t.location();
+        var name = NameParser.column(t);
+        if (t.is(SET, TABLESPACE)) {
+            t.skip();
+            return new AlterDatabaseStmt(name, options(t));
+        }
+        if (t.is(SET) || t.is(RESET)) {
+            return new AlterDatabaseSetStmt(name, SettingParser.setOrReset(t));
+        }
+        if (t.is(REFRESH)) {
+            return UnsupportedParser.rest(t, "ALTER DATABASE");
+        }
+        var object = new ObjectWithArgs(List.of(name), location);
+        var isNamed = t.is(RENAME) || (t.is(OWNER) && t.peek(1) != EQUALS);
+        var statement = isNamed ? AlterParser.common(t, ObjectType.DATABASE, object, false) : null;
+        if (statement != null) {
+            return statement;
+        }
+        t.accept(WITH);
+        return new AlterDatabaseStmt(name, options(t));
+    }
+
+    /// From SCHEMA on.
+    static CreateSchemaStmt createSchema(Tokens t) {
+        t.expect(SCHEMA);
+        var ifNotExists = NameParser.ifNotExists(t);
+        var isNamed = !t.is(AUTHORIZATION);
+        var name = isNamed ? NameParser.column(t) : null;
+        var owner = t.accept(AUTHORIZATION) ? NameParser.role(t) : null;
+        var elements = new ArrayList<Statement>();
+        while (t.is(CREATE) || t.is(GRANT)) {
+            if (ifNotExists) {
+                throw Tokens.unsupported(
+                        "CREATE SCHEMA IF NOT EXISTS cannot include schema elements", t.location());
+            }
+            elements.add(StatementParser.read(t));
+        }
+        return new CreateSchemaStmt(name, owner, elements, ifNotExists);
+    }
+
+    /// From EXTENSION on.
+    static CreateExtensionStmt createExtension(Tokens t) {
+        t.expect(EXTENSION);
+        var ifNotExists = NameParser.ifNotExists(t);
+        var name = NameParser.column(t);
+        t.accept(WITH);
+        var options = new ArrayList<DefElem>();
+        while (true) {
+            var location = t.location();
+            switch (t.peek()) {
+                case SCHEMA -> {
+                    var option = t.take();
+                    options.add(DefinitionParser.option(option, NameParser.column(t), location));
+                }
+                case VERSION -> {
+                    var option = t.take();
+                    options.add(
+                            DefinitionParser.option(
+                                    option, SettingParser.wordOrString(t), location));
+                }
+                case CASCADE -> options.add(DefinitionParser.option(t.take(), true, location));
+                case FROM ->
+                        throw Tokens.unsupported(
+                                "CREATE EXTENSION ... FROM is no longer supported", location);
+                default -> {
+                    return new CreateExtensionStmt(name, ifNotExists, options);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.TableElement.ForeignKey;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
+import java.util.List;
+
+/// What follows REFERENCES.
+final class ForeignKeyParser {
+
+    private ForeignKeyParser() {}
+
+    /// A foreign key, from the referenced table on.
+    static ForeignKey read(Tokens t, List<String> columns) {
+        var table = NameParser.relation(t);
+        var referenced = NameParser.optionalColumns(t);
+        var match = match(t);
+        ForeignKeyAction update = null;
+        ForeignKeyAction delete = null;
+        List<String> nulled = List.of();
+        while (t.is(ON)) {
+            var location = t.location();
+            t.skip();
+            var isUpdate = t.is(UPDATE);
+            if ((!isUpdate && !t.is(DELETE)) || (isUpdate ? update : delete) != null) {
+                throw t.syntaxError();
+            }
+            t.skip();
+            var action = action(t);
+            var isSet =
+                    action == ForeignKeyAction.SET_NULL || action == ForeignKeyAction.SET_DEFAULT;
+            var some = isSet ? NameParser.optionalColumns(t) : List.<String>of();
+            if (!isUpdate) {
+                delete = action;
+                nulled = some;
+            } else if (some.isEmpty()) {
+                update = action;
+            } else {
+                throw Tokens.unsupported(
+                        "a column list with SET "
+                                + (action == ForeignKeyAction.SET_NULL ? "NULL" : "DEFAULT")
+                                + " is only supported for ON DELETE actions",
+                        location);
+            }
+        }
+        return new ForeignKey(
+                table,
+                columns,
+                referenced,
+                match,
+                update == null ? ForeignKeyAction.NO_ACTION : update,
+                delete == null ? ForeignKeyAction.NO_ACTION : delete,
+                nulled);
+    }
+
+    private static ForeignKeyMatch match(Tokens t) {
+        var location = t.location();
+        if (!t.accept(MATCH)) {
+            return ForeignKeyMatch.SIMPLE;
+        }
+        if (t.accept(PARTIAL)) {
+            throw Tokens.unsupported("MATCH PARTIAL not yet implemented", location);
+        }
+        if (t.accept(FULL)) {
+            return ForeignKeyMatch.FULL;
+        }
+        t.expect(SIMPLE);
+        return ForeignKeyMatch.SIMPLE;
+    }
+
+    private static ForeignKeyAction action(Tokens t) {
+        if (t.accept(NO)) {
+            t.expect(ACTION);
+            return ForeignKeyAction.NO_ACTION;
+        }
+        if (t.accept(RESTRICT)) {
+            return ForeignKeyAction.RESTRICT;
+        }
+        if (t.accept(CASCADE)) {
+            return ForeignKeyAction.CASCADE;
+        }
+        t.expect(SET);
+        if (t.accept(NULL)) {
+            return ForeignKeyAction.SET_NULL;
+        }
+        t.expect(DEFAULT);
+        return ForeignKeyAction.SET_DEFAULT;
+    }
+}

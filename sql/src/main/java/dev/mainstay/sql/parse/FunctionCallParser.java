@@ -1,0 +1,183 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.Expression.FuncCall;
+import dev.mainstay.sql.ast.Expression.NamedArgExpr;
+import dev.mainstay.sql.ast.ExpressionLocations;
+import dev.mainstay.sql.ast.SortBy;
+import dev.mainstay.sql.ast.WindowDef;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Calls of functions, with what may follow them: FILTER, WITHIN GROUP and OVER.
+final class FunctionCallParser {
+
+    private FunctionCallParser() {}
+
+    /// A call that the grammar makes of something else.
+    static FuncCall system(String name, List<Expression> args, int location) {
+        return new FuncCall(List.of("pg_catalog", name), args, location);
+    }
+
+    /// A call that is written in a form of SQL's own.
+    static FuncCall special(String name, List<Expression> args, int location) {
+        return new FuncCall(
+                List.of("pg_catalog", name),
+                args,
+                List.of(),
+                null,
+                null,
+                false,
+                false,
+                false,
+                false,
+                true,
+                location);
+    }
+
+    static boolean isNormalForm(Token token) {
+        return token == NFC || token == NFD || token == NFKC || token == NFKD;
+    }
+
+    /// The call of `name`, from its parenthesis on; or a literal whose type has modifiers, as
+    /// `name(1) '…'`.
+    static Expression call(Tokens t, List<String> name, int location) {
+        var call = application(t, name, location);
+        if (t.is(SCONST)) {
+            return literal(t, call);
+        }
+        return t.is(WITHIN) || t.is(FILTER) || t.is(OVER) ? qualified(t, call) : call;
+    }
+
+    private static Expression literal(Tokens t, FuncCall call) {
+        if (call.aggStar() || call.aggDistinct() || call.funcVariadic() || call.args().isEmpty()) {
+            throw t.syntaxError();
+        }
+        for (var arg : call.args()) {
+            if (arg instanceof NamedArgExpr) {
+                throw Tokens.error(
+                        "type modifier cannot have parameter name", ExpressionLocations.start(arg));
+            }
+        }
+        return TypeNameParser.literal(t, call.funcname(), call.args(), call.location());
+    }
+
+    /// `name(…)` without what may follow.
+    static FuncCall application(Tokens t, List<String> name, int location) {
+        t.expect(LPAREN);
+        if (t.accept(RPAREN)) {
+            return new FuncCall(name, List.of(), location);
+        }
+        if (t.accept(STAR)) {
+            t.expect(RPAREN);
+            return new FuncCall(
+                    name, List.of(), List.of(), null, null, false, true, false, false, false,
+                    location);
+        }
+        var isDistinct = t.accept(DISTINCT);
+        var isPlain = !isDistinct && !t.accept(ALL);
+        var isVariadic = isPlain && t.accept(VARIADIC);
+        var first = argument(t);
+        List<Expression> args;
+        if (t.is(COMMA) && !isVariadic) {
+            args = new ArrayList<>();
+            args.add(first);
+            while (!isVariadic && t.accept(COMMA)) {
+                isVariadic = isPlain && t.accept(VARIADIC);
+                args.add(argument(t));
+            }
+        } else {
+            args = List.of(first);
+        }
+        var orderLocation = t.location();
+        List<SortBy> order = t.is(ORDER) ? SelectParser.orderBy(t) : List.of();
+        t.expect(RPAREN);
+        if (!order.isEmpty() && t.is(SCONST)) {
+            throw Tokens.error("type modifier cannot have ORDER BY", orderLocation);
+        }
+        return new FuncCall(
+                name,
+                args,
+                order,
+                null,
+                null,
+                false,
+                false,
+                isDistinct,
+                isVariadic,
+                false,
+                location);
+    }
+
+    /// Arguments with commas between them, at least one.
+    static List<Expression> arguments(Tokens t) {
+        var args = new ArrayList<Expression>();
+        do {
+            args.add(argument(t));
+        } while (t.accept(COMMA));
+        return args;
+    }
+
+    private static Expression argument(Tokens t) {
+        var next = t.peek(1);
+        if (next == EQUALS_GREATER || next == COLON_EQUALS) {
+            var location = t.location();
+            var name = NameParser.typeOrFunction(t);
+            t.skip();
+            return new NamedArgExpr(name, ExpressionParser.any(t), location);
+        }
+        return ExpressionParser.any(t);
+    }
+
+    private static FuncCall qualified(Tokens t, FuncCall call) {
+        var order = call.aggOrder();
+        var isWithin = false;
+        if (t.is(WITHIN)) {
+            refuseWithin(call, t.location());
+            t.skip();
+            t.expect(GROUP, LPAREN);
+            order = SelectParser.orderBy(t);
+            t.expect(RPAREN);
+            isWithin = true;
+        }
+        Expression filter = null;
+        if (t.accept(FILTER)) {
+            t.expect(LPAREN, WHERE);
+            filter = ExpressionParser.any(t);
+            t.expect(RPAREN);
+        }
+        return new FuncCall(
+                call.funcname(),
+                call.args(),
+                order,
+                filter,
+                t.is(OVER) ? over(t) : null,
+                isWithin,
+                call.aggStar(),
+                call.aggDistinct(),
+                call.funcVariadic(),
+                call.isSqlSyntax(),
+                call.location());
+    }
+
+    private static void refuseWithin(FuncCall call, int location) {
+        var what =
+                !call.aggOrder().isEmpty()
+                        ? "multiple ORDER BY clauses"
+                        : call.aggDistinct() ? "DISTINCT" : call.funcVariadic() ? "VARIADIC" : null;
+        if (what != null) {
+            throw Tokens.error("cannot use " + what + " with WITHIN GROUP", location);
+        }
+    }
+
+    private static WindowDef over(Tokens t) {
+        t.skip();
+        if (t.is(LPAREN)) {
+            return WindowParser.specification(t, null);
+        }
+        var location = t.location();
+        return new WindowDef(NameParser.column(t), null, List.of(), List.of(), null, location);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.TableElement.IndexElem;
+import dev.mainstay.sql.ast.TableStmt.IndexStmt;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// CREATE INDEX and the elements of indexes.
+final class IndexParser {
+
+    private IndexParser() {}
+
+    /// From UNIQUE or INDEX on.
+    static IndexStmt create(Tokens t) {
+        var isUnique = t.accept(UNIQUE);
+        t.expect(INDEX);
+        var isConcurrent = t.accept(CONCURRENTLY);
+        var ifNotExists = NameParser.ifNotExists(t);
+        var name = ifNotExists || !t.is(ON) ? NameParser.column(t) : null;
+        t.expect(ON);
+        var table = FromParser.relation(t);
+        var method = DefinitionParser.name(t, USING);
+        t.expect(LPAREN);
+        var elements = elements(t);
+        t.expect(RPAREN);
+        List<IndexElem> including = List.of();
+        if (t.accept(INCLUDE)) {
+            t.expect(LPAREN);
+            including = elements(t);
+            t.expect(RPAREN);
+        }
+        var isNotDistinct = false;
+        if (t.accept(NULLS)) {
+            isNotDistinct = t.accept(NOT);
+            t.expect(DISTINCT);
+        }
+        var options = t.accept(WITH) ? DefinitionParser.storage(t) : List.<DefElem>of();
+        var space = DefinitionParser.name(t, TABLESPACE);
+        return new IndexStmt(
+                name,
+                table,
+                method == null ? "btree" : method,
+                space,
+                elements,
+                including,
+                options,
+                t.accept(WHERE) ? ExpressionParser.any(t) : null,
+                isUnique,
+                isNotDistinct,
+                isConcurrent,
+                ifNotExists);
+    }
+
+    static List<IndexElem> elements(Tokens t) {
+        var list = new ArrayList<IndexElem>();
+        do {
+            list.add(element(t));
+        } while (t.accept(COMMA));
+        return list;
+    }
+
+    /// A column or an expression that an index or a partitioning key is made of.
+    record Key(@Nullable String name, @Nullable Expression expr) {}
+
+    static Key key(Tokens t) {
+        if (t.accept(LPAREN)) {
+            var expression = ExpressionParser.any(t);
+            t.expect(RPAREN);
+            return new Key(null, expression);
+        }
+        var isCall = t.peek(1) == LPAREN || t.peek(1) == DOT || SpecialFormParser.isValue(t.peek());
+        return isCall ? new Key(null, FromParser.call(t)) : new Key(NameParser.column(t), null);
+    }
+
+    static IndexElem element(Tokens t) {
+        var key = key(t);
+        var collation = t.accept(COLLATE) ? NameParser.any(t) : List.<String>of();
+        List<String> operators = List.of();
+        List<DefElem> options = List.of();
+        if (t.peek().isColumnName() && !t.is(NULLS)) {
+            operators = NameParser.any(t);
+            options = t.is(LPAREN) ? DefinitionParser.storage(t) : options;
+        }
+        return new IndexElem(
+                key.name,
+                key.expr,
+                collation,
+                operators,
+                options,
+                SelectParser.direction(t),
+                SelectParser.nulls(t));
+    }
+}

@@ -1,0 +1,368 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.ast.Expression.GroupingSet;
+import dev.mainstay.sql.ast.Expression.GroupingSetKind;
+import dev.mainstay.sql.ast.PreparableStmt.IntoClause;
+import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.ast.PreparableStmt.SetOperation;
+import dev.mainstay.sql.ast.ResTarget;
+import dev.mainstay.sql.ast.SortBy;
+import dev.mainstay.sql.ast.TableRef;
+import dev.mainstay.sql.ast.TableRef.RangeVar;
+import dev.mainstay.sql.ast.WindowDef;
+import dev.mainstay.sql.kind.Persistence;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// SELECT, VALUES, TABLE, and what UNION and its like make of them.
+final class SelectParser {
+
+    private SelectParser() {}
+
+    /// Whether a query can begin so; a parenthesis could too.
+    static boolean isStart(Token token) {
+        return token == SELECT || token == VALUES || token == WITH || token == TABLE;
+    }
+
+    /// Whether the present parentheses have a query in their midst.
+    static boolean isBehindParentheses(Tokens t) {
+        var i = t.index();
+        while (t.kind(i) == LPAREN) {
+            i++;
+        }
+        return isStart(t.kind(i));
+    }
+
+    /// Whether a query that stands in parentheses goes on with this token.
+    static boolean isContinued(Token token) {
+        return switch (token) {
+            case UNION, INTERSECT, EXCEPT, ORDER, LIMIT, OFFSET, FETCH, FOR -> true;
+            default -> false;
+        };
+    }
+
+    /// Whether this token can follow a result column.
+    static boolean isTargetEnd(Token token) {
+        return switch (token) {
+            case COMMA, RPAREN, SEMICOLON, EOF, FROM, WHERE, INTO, GROUP, HAVING, WINDOW -> true;
+            case RETURNING, WITH, ON -> true;
+            default -> isContinued(token);
+        };
+    }
+
+    /// `(SELECT …)`
+    static SelectStmt inParentheses(Tokens t) {
+        t.expect(LPAREN);
+        t.enter();
+        var select = t.is(LPAREN) || isStart(t.peek()) ? read(t) : null;
+        t.leave();
+        if (select == null) {
+            throw t.syntaxError();
+        }
+        t.expect(RPAREN);
+        return select;
+    }
+
+    /// A query with all its clauses.
+    static SelectStmt read(Tokens t) {
+        if (!t.is(WITH)) {
+            return follow(t, simple(t));
+        }
+        var with = CteParser.with(t);
+        return SelectOptionParser.add(follow(t, simple(t)), with);
+    }
+
+    /// A query before which no common tables stand, or those are read already.
+    static SelectStmt withoutTables(Tokens t) {
+        return follow(t, simple(t));
+    }
+
+    /// A query of which the first operand is read.
+    static SelectStmt follow(Tokens t, SelectStmt first) {
+        return SelectOptionParser.read(t, operations(t, first, false));
+    }
+
+    /// Set operations; INTERSECT binds tighter than the others.
+    private static SelectStmt operations(Tokens t, SelectStmt first, boolean isIntersectOnly) {
+        var left = first;
+        while (t.is(INTERSECT) || (!isIntersectOnly && (t.is(UNION) || t.is(EXCEPT)))) {
+            var op =
+                    switch (t.peek()) {
+                        case UNION -> SetOperation.UNION;
+                        case EXCEPT -> SetOperation.EXCEPT;
+                        default -> SetOperation.INTERSECT;
+                    };
+            t.skip();
+            var isAll = t.accept(ALL);
+            if (!isAll) {
+                t.accept(DISTINCT);
+            }
+            var right = simple(t);
+            if (op != SetOperation.INTERSECT && t.is(INTERSECT)) {
+                right = operations(t, right, true);
+            }
+            left = combine(op, isAll, left, right);
+        }
+        return left;
+    }
+
+    /// A query without ORDER BY and what comes with it.
+    private static SelectStmt simple(Tokens t) {
+        return switch (t.peek()) {
+            case SELECT -> select(t);
+            case VALUES -> values(t);
+            case TABLE -> {
+                t.skip();
+                var star = new ColumnRef(List.of(), true, -1);
+                var table = FromParser.relation(t);
+                yield from(List.of(new ResTarget(null, List.of(), star, -1)), table);
+            }
+            case LPAREN -> inParentheses(t);
+            default -> throw t.syntaxError();
+        };
+    }
+
+    /// `SELECT targets FROM table`
+    static SelectStmt from(List<ResTarget> targets, TableRef table) {
+        return select(
+                null,
+                null,
+                targets,
+                List.of(table),
+                null,
+                new Grouping(List.of(), false),
+                null,
+                List.of(),
+                List.of());
+    }
+
+    private record Grouping(List<Expression> items, boolean isDistinct) {}
+
+    private static SelectStmt select(Tokens t) {
+        t.skip();
+        var distinct = distinct(t);
+        var targets = distinct == null && isTargetEnd(t.peek()) ? List.<ResTarget>of() : targets(t);
+        var into = t.accept(INTO) ? DefinitionParser.into(temporary(t)) : null;
+        var from = t.accept(FROM) ? FromParser.list(t) : List.<TableRef>of();
+        var where = t.accept(WHERE) ? ExpressionParser.any(t) : null;
+        var grouping = t.accept(GROUP) ? groupBy(t) : new Grouping(List.of(), false);
+        var having = t.accept(HAVING) ? ExpressionParser.any(t) : null;
+        var windows = WindowParser.clause(t);
+        return select(distinct, into, targets, from, where, grouping, having, windows, List.of());
+    }
+
+    private static SelectStmt values(Tokens t) {
+        t.skip();
+        var rows = new ArrayList<List<Expression>>();
+        do {
+            t.expect(LPAREN);
+            rows.add(ExpressionParser.list(t));
+            t.expect(RPAREN);
+        } while (t.accept(COMMA));
+        return select(
+                null,
+                null,
+                List.of(),
+                List.of(),
+                null,
+                new Grouping(List.of(), false),
+                null,
+                List.of(),
+                rows);
+    }
+
+    private static SelectStmt select(
+            @Nullable List<Expression> distinct,
+            @Nullable IntoClause into,
+            List<ResTarget> targets,
+            List<TableRef> from,
+            @Nullable Expression where,
+            Grouping grouping,
+            @Nullable Expression having,
+            List<WindowDef> windows,
+            List<List<Expression>> values) {
+        return new SelectStmt(
+                distinct,
+                into,
+                targets,
+                from,
+                where,
+                grouping.items,
+                grouping.isDistinct,
+                having,
+                windows,
+                values,
+                List.of(),
+                null,
+                null,
+                LimitOption.DEFAULT,
+                List.of(),
+                null,
+                SetOperation.NONE,
+                false,
+                null,
+                null);
+    }
+
+    /// `left op right`
+    static SelectStmt combine(SetOperation op, boolean isAll, SelectStmt left, SelectStmt right) {
+        return new SelectStmt(
+                null,
+                null,
+                List.of(),
+                List.of(),
+                null,
+                List.of(),
+                false,
+                null,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                null,
+                LimitOption.DEFAULT,
+                List.of(),
+                null,
+                op,
+                isAll,
+                left,
+                right);
+    }
+
+    private static @Nullable List<Expression> distinct(Tokens t) {
+        if (!t.accept(DISTINCT)) {
+            t.accept(ALL);
+            return null;
+        }
+        if (!t.accept(ON)) {
+            return List.of();
+        }
+        t.expect(LPAREN);
+        var list = ExpressionParser.list(t);
+        t.expect(RPAREN);
+        return list;
+    }
+
+    /// Result columns.
+    static List<ResTarget> targets(Tokens t) {
+        var first = target(t);
+        if (!t.is(COMMA)) {
+            return List.of(first);
+        }
+        var list = new ArrayList<ResTarget>();
+        list.add(first);
+        while (t.accept(COMMA)) {
+            list.add(target(t));
+        }
+        return list;
+    }
+
+    private static ResTarget target(Tokens t) {
+        var location = t.location();
+        if (t.accept(STAR)) {
+            return new ResTarget(
+                    null, List.of(), new ColumnRef(List.of(), true, location), location);
+        }
+        var outer = t.beginTarget();
+        var value = ExpressionParser.any(t);
+        t.endTarget(outer);
+        var name = t.accept(AS) ? NameParser.label(t) : t.peek().isBareLabel() ? t.take() : null;
+        return new ResTarget(name, List.of(), value, location);
+    }
+
+    /// The name behind INTO, with the words that say how it is kept.
+    static RangeVar temporary(Tokens t) {
+        var persistence = DefinitionParser.persistence(t);
+        if (persistence != Persistence.PERMANENT || t.is(TABLE)) {
+            t.accept(TABLE);
+        }
+        return NameParser.relation(t).withPersistence(persistence);
+    }
+
+    private static Grouping groupBy(Tokens t) {
+        t.expect(BY);
+        var isDistinct = t.accept(DISTINCT);
+        if (!isDistinct) {
+            t.accept(ALL);
+        }
+        return new Grouping(groupings(t), isDistinct);
+    }
+
+    private static List<Expression> groupings(Tokens t) {
+        var items = new ArrayList<Expression>();
+        do {
+            items.add(grouping(t));
+        } while (t.accept(COMMA));
+        return items;
+    }
+
+    private static Expression grouping(Tokens t) {
+        var location = t.location();
+        if (t.accept(LPAREN, RPAREN)) {
+            return new GroupingSet(GroupingSetKind.EMPTY, List.of(), location);
+        }
+        if (t.is(GROUPING, SETS)) {
+            t.skip(2);
+            t.expect(LPAREN);
+            t.enter();
+            var sets = groupings(t);
+            t.leave();
+            t.expect(RPAREN);
+            return new GroupingSet(GroupingSetKind.SETS, sets, location);
+        }
+        if (t.is(ROLLUP, LPAREN) || t.is(CUBE, LPAREN)) {
+            var kind = t.is(CUBE) ? GroupingSetKind.CUBE : GroupingSetKind.ROLLUP;
+            t.skip(2);
+            var items = ExpressionParser.list(t);
+            t.expect(RPAREN);
+            return new GroupingSet(kind, items, location);
+        }
+        return ExpressionParser.any(t);
+    }
+
+    /// ORDER BY with its items.
+    static List<SortBy> orderBy(Tokens t) {
+        t.expect(ORDER, BY);
+        var first = sortKey(t);
+        if (!t.is(COMMA)) {
+            return List.of(first);
+        }
+        var list = new ArrayList<SortBy>();
+        list.add(first);
+        while (t.accept(COMMA)) {
+            list.add(sortKey(t));
+        }
+        return list;
+    }
+
+    private static SortBy sortKey(Tokens t) {
+        var node = ExpressionParser.any(t);
+        var location = t.location();
+        if (t.accept(USING)) {
+            var operator = NameParser.operatorOrQualified(t);
+            return new SortBy(node, SortBy.Dir.USING, nulls(t), operator, location);
+        }
+        return new SortBy(node, direction(t), nulls(t), List.of(), -1);
+    }
+
+    /// ASC, DESC or nothing.
+    static SortBy.Dir direction(Tokens t) {
+        return t.accept(ASC)
+                ? SortBy.Dir.ASC
+                : t.accept(DESC) ? SortBy.Dir.DESC : SortBy.Dir.DEFAULT;
+    }
+
+    /// NULLS FIRST, NULLS LAST or nothing.
+    static SortBy.Nulls nulls(Tokens t) {
+        if (t.accept(NULLS, FIRST)) {
+            return SortBy.Nulls.FIRST;
+        }
+        return t.accept(NULLS, LAST) ? SortBy.Nulls.LAST : SortBy.Nulls.DEFAULT;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.mainstay.sql.parse;
+
+import static dev.mainstay.sql.parse.Token.*;
+
+import dev.mainstay.sql.ast.Statement.UnsupportedStmt;
+import java.util.Locale;
+
+/// Statements that nobody carries out: only their beginning and their end are found.
+final class UnsupportedParser {
+
+    private static final String KINDS =
+            """
+            access method, aggregate, cast, collation, constraint trigger, conversion, \
+            default conversion, event trigger, extension, foreign data wrapper, \
+            foreign table, language, \
+            operator, operator class, operator family, policy, publication, rule, server, \
+            statistics, subscription, tablespace, text search configuration, \
+            text search dictionary, text search parser, text search template, transform, trigger, \
+            type, user mapping,\
+            """;
+
+    private UnsupportedParser() {}
+
+    /// A statement from the word behind `verb` on, which says what it is about.
+    static UnsupportedStmt read(Tokens t, String verb) {
+        if (t.accept(OR)) {
+            t.expect(REPLACE);
+        }
+        while (t.is(TRUSTED) || t.is(PROCEDURAL)) {
+            t.skip();
+        }
+        var kind = t.value();
+        if (!isKind(kind)) {
+            throw t.syntaxError();
+        }
+        for (var i = 1; i < 4 && isKind(kind + " " + t.value(i)); i++) {
+            kind += " " + t.value(i);
+        }
+        if (!KINDS.contains(" " + kind + ",") && !KINDS.startsWith(kind + ",")) {
+            t.skip(kind.split(" ", -1).length);
+            throw t.syntaxError();
+        }
+        var name =
+                switch (kind) {
+                    case "constraint trigger" -> "trigger";
+                    case "default conversion" -> "conversion";
+                    default -> kind;
+                };
+        return rest(t, verb + " " + name.toUpperCase(Locale.ROOT));
+    }
+
+    /// Whether the words begin a kind of objects.
+    private static boolean isKind(String words) {
+        return KINDS.startsWith(words + " ")
+                || KINDS.startsWith(words + ",")
+                || KINDS.contains(", " + words + " ")
+                || KINDS.contains(", " + words + ",");
+    }
+
+    /// Goes to the end of the present statement.
+    static UnsupportedStmt rest(Tokens t, String what) {
+        var depth = 0;
+        while (!t.is(EOF) && (depth > 0 || !t.is(SEMICOLON))) {
+            if (t.is(LPAREN)) {
+                depth++;
+            } else if (t.is(RPAREN) && --depth < 0) {
+                throw t.syntaxError();
+            }
+            t.skip();
+        }
+        if (depth > 0) {
+            throw t.syntaxError();
+        }
+        return new UnsupportedStmt(what);
+    }
+}

@@ -1,0 +1,176 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Brings a query's expressions into the terms of a level: columns count in the level's range
+/// table, what comes from outside is a parameter, subqueries have plans, constants are computed,
+/// and places in the text are gone, so that equal expressions are equal.
+final class ExpressionPreprocessor implements UnaryOperator<Expr> {
+
+    private final QueryLevel level;
+    private final NameScope scope;
+
+    /// @param scope that the expressions belong to: of `level`, or of a level inside it for what is
+    ///   computed here but written there
+    ExpressionPreprocessor(QueryLevel level, NameScope scope) {
+        this.level = level;
+        this.scope = scope;
+    }
+
+    @Override
+    public Expr apply(Expr expression) {
+        return switch (expression) {
+            case Expr.Var column -> column(column);
+            case Expr.SubLink link -> new SubPlanPlanner(level, scope).plan(link, this);
+            case Expr.AggregateCall call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
+            case Expr.Grouping call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
+            case Expr.Case choice -> CanonicalExpressions.at(0, choice(choice));
+            case Expr.Bool bool when bool.kind() != Expr.BoolKind.NOT -> connected(bool);
+            case Expr.Coalesce coalesce -> CanonicalExpressions.at(0, coalesce(coalesce));
+            default -> Simplifier.simplify(level.planning.context, located(inner(expression)));
+        };
+    }
+
+    List<Expr> all(List<Expr> expressions) {
+        return ExprTree.map(expressions, this);
+    }
+
+    @Nullable Expr optional(@Nullable Expr expression) {
+        return expression == null ? null : apply(expression);
+    }
+
+    private Expr inner(Expr expression) {
+        return ExprTree.map(expression, this);
+    }
+
+    /// Calls of volatile functions get a number instead: they are never equal.
+    private Expr located(Expr expression) {
+        if (VolatilityCheck.isVolatileItself(expression)) {
+            level.isVolatile = true;
+            return CanonicalExpressions.at(level.planning.newStamp(), expression);
+        }
+        return CanonicalExpressions.at(0, expression);
+    }
+
+    private Expr column(Expr.Var column) {
+        var at = scope.up(column.levelsUp());
+        var here =
+                at.level.column(
+                        new Expr.Var(
+                                column.entry() + at.offset,
+                                column.attribute(),
+                                column.type(),
+                                column.typmod(),
+                                0,
+                                0));
+        return at.level == level ? here : level.parameter(at.level, here);
+    }
+
+    /// An aggregate of an outer query, written in an inner one: computed there, handed down.
+    private Expr outer(Expr call, int levelsUp) {
+        var owner = scope.up(levelsUp).level;
+        var moved =
+                switch (call) {
+                    case Expr.AggregateCall e ->
+                            new Expr.AggregateCall(
+                                    e.function(),
+                                    e.type(),
+                                    e.direct(),
+                                    e.arguments(),
+                                    e.order(),
+                                    e.isDistinct(),
+                                    e.filter(),
+                                    e.isStar(),
+                                    e.isVariadic(),
+                                    0,
+                                    0);
+                    case Expr.Grouping e -> new Expr.Grouping(e.arguments(), 0, 0);
+                    default -> throw new IllegalStateException("not an aggregate");
+                };
+        var prepared = new ExpressionPreprocessor(owner, scope).apply(moved);
+        return owner == level ? prepared : level.parameter(owner, prepared);
+    }
+
+    /// A condition in which a constant operand of its CASE stands where it is compared.
+    private static Expr withOperand(@Nullable Expr operand, Expr condition) {
+        if (!(operand instanceof Expr.Const)) {
+            return condition;
+        }
+        return switch (condition) {
+            case Expr.CaseValue _ -> operand;
+            // In these two a CaseValue stands for their own operand, or for an element.
+            case Expr.Case _ -> condition;
+            case Expr.CoerceArray e ->
+                    new Expr.CoerceArray(
+                            withOperand(operand, e.argument()),
+                            e.element(),
+                            e.type(),
+                            e.typmod(),
+                            e.form(),
+                            e.location());
+            default -> ExprTree.map(condition, child -> withOperand(operand, child));
+        };
+    }
+
+    /// What stands behind a condition that decides is not looked at.
+    private Expr connected(Expr.Bool bool) {
+        boolean ending = bool.kind() == Expr.BoolKind.OR;
+        var arguments = new ArrayList<Expr>(bool.arguments().size());
+        for (var argument : bool.arguments()) {
+            var prepared = apply(argument);
+            if (prepared instanceof Expr.Const known
+                    && Boolean.valueOf(ending).equals(known.value())) {
+                return prepared;
+            }
+            arguments.add(prepared);
+        }
+        return Simplifier.simplify(
+                level.planning.context, new Expr.Bool(bool.kind(), arguments, 0));
+    }
+
+    /// What stands behind a known value is not looked at.
+    private Expr coalesce(Expr.Coalesce coalesce) {
+        var arguments = new ArrayList<Expr>();
+        for (var argument : coalesce.arguments()) {
+            var prepared = apply(argument);
+            arguments.add(prepared);
+            if (prepared instanceof Expr.Const known && known.value() != null) {
+                break;
+            }
+        }
+        return Simplifier.simplify(
+                level.planning.context, new Expr.Coalesce(coalesce.type(), arguments, 0));
+    }
+
+    /// Conditions that are known ahead decide which results are looked at at all: `CASE WHEN false
+    /// THEN 1/0 END` is no error.
+    private Expr choice(Expr.Case choice) {
+        var operand = optional(choice.operand());
+        var whens = new ArrayList<Expr.When>();
+        for (var when : choice.whens()) {
+            var condition = apply(withOperand(operand, when.condition()));
+            if (condition instanceof Expr.Const known) {
+                if (Boolean.TRUE.equals(known.value())) {
+                    var result = apply(when.result());
+                    return whens.isEmpty()
+                            ? result
+                            : new Expr.Case(operand, whens, result, choice.type(), 0);
+                }
+                continue;
+            }
+            whens.add(new Expr.When(condition, apply(when.result())));
+        }
+        var otherwise = optional(choice.otherwise());
+        if (whens.isEmpty()) {
+            return otherwise == null
+                    ? new Expr.Const(choice.type(), choice.typmod(), null, 0)
+                    : otherwise;
+        }
+        return new Expr.Case(operand, whens, otherwise, choice.type(), 0);
+    }
+}

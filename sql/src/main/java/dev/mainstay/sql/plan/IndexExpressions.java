@@ -1,0 +1,118 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.catalog.KeyVersions;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// An index's columns and predicate in the terms of a query that reads its table.
+record IndexExpressions(
+        BaseTable table,
+        Relation relation,
+        Relation.Index index,
+        List<Expr> expressions,
+        @Nullable Expr predicate) {
+
+    static IndexExpressions of(BaseTable table, Relation relation, Relation.Index index) {
+        var expressions = new ArrayList<Expr>(index.parts().size());
+        for (var part : index.parts()) {
+            var text = part.expression();
+            expressions.add(
+                    text == null
+                            ? column(table, relation, part.column())
+                            : read(table, relation, text, 0));
+        }
+        var predicate = index.predicate();
+        return new IndexExpressions(
+                table,
+                relation,
+                index,
+                expressions,
+                predicate == null ? null : read(table, relation, predicate, Oids.BOOL));
+    }
+
+    private static Expr column(BaseTable table, Relation relation, int attribute) {
+        var column = relation.column(attribute);
+        return new Expr.Var(table.entry, attribute, column.type(), column.typmod(), 0, 0);
+    }
+
+    /// SQL of the descriptor, prepared as the query's own expressions are.
+    private static Expr read(BaseTable table, Relation relation, String text, int type) {
+        var context = table.level.planning.context;
+        return prepared(table.entry, context, context.read(relation, text, type, -1));
+    }
+
+    /// Simplifies an expression over one table, which gets the range table entry `entry`.
+    static Expr prepared(int entry, PlanContext context, Expr expression) {
+        if (expression instanceof Expr.Var column) {
+            return new Expr.Var(entry, column.attribute(), column.type(), column.typmod(), 0, 0);
+        }
+        var inner = ExprTree.map(expression, child -> prepared(entry, context, child));
+        return Simplifier.simplify(context, CanonicalExpressions.at(0, inner));
+    }
+
+    /// Whether a column's keys may be out of order: see [KeyVersions].
+    boolean isOutdated(Relation.Part part) {
+        return KeyVersions.isOutdated(part, table.level.planning.context.catalog());
+    }
+
+    boolean isOutdated() {
+        return index.parts().stream().anyMatch(this::isOutdated);
+    }
+
+    /// Whether the index has all rows that the filters let through.
+    boolean isUsable(List<Clause> filters) {
+        if (predicate == null) {
+            return true;
+        }
+        var given = BaseTable.expressions(filters);
+        for (var part : Simplifier.conjuncts(predicate)) {
+            if (!PredicateImplication.follows(part, given)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Whether all rows of the index fulfil the condition.
+    boolean isGiven(Clause clause) {
+        return predicate != null
+                && PredicateImplication.follows(clause.expression, Simplifier.conjuncts(predicate));
+    }
+
+    /// The order of the entries that have the same first `equal` columns: the other columns, then
+    /// the row's key.
+    List<Path.Order> order(JoinGraph graph, int equal) {
+        var order = new ArrayList<Path.Order>();
+        if (isOutdated()) {
+            return order;
+        }
+        for (int i = equal; i < expressions.size(); i++) {
+            add(order, graph, expressions.get(i), index.parts().get(i));
+        }
+        var primary = relation.rowIndex();
+        if (!index.holdsRows()
+                && primary != null
+                && primary.parts().stream().noneMatch(this::isOutdated)) {
+            for (var part : primary.parts()) {
+                add(order, graph, column(table, relation, part.column()), part);
+            }
+        }
+        return order;
+    }
+
+    private static void add(
+            List<Path.Order> order, JoinGraph graph, Expr expression, Relation.Part part) {
+        var canonical = graph.classes.canonical(expression, 0);
+        boolean isKnown = graph.level.bits(canonical) == 0;
+        if (isKnown || order.stream().anyMatch(key -> key.expression().equals(canonical))) {
+            return;
+        }
+        int family = OperatorFamilies.family(part.operatorClass(), part.type());
+        order.add(new Path.Order(canonical, family, part.isDescending(), part.areNullsFirst()));
+    }
+}

@@ -1,0 +1,179 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a level's [JoinTree], and merges into the level what need not be a query of its own.
+final class JoinTreeBuilder {
+
+    private final QueryLevel level;
+
+    /// How many outer joins are around what is being built.
+    private int outerJoins;
+
+    /// The innermost outer join around what is being built, of those that a query spells out.
+    private @Nullable Enclosing enclosing;
+
+    private record Enclosing(Query.FromItem.Join join, NameScope scope) {}
+
+    JoinTreeBuilder(QueryLevel level) {
+        this.level = level;
+    }
+
+    /// @param isNullable whether an outer join around it may put nulls in the place of its rows
+    JoinTree query(NameScope scope, boolean isNullable) {
+        var items = items(scope, isNullable);
+        var where = scope.query.where;
+        return where == null
+                ? items
+                : new SemiJoinConversion(level, this).attach(items, scope, where, isNullable);
+    }
+
+    JoinTree items(NameScope scope, boolean isNullable) {
+        var items = new ArrayList<JoinTree>(scope.query.from.size());
+        for (var item : scope.query.from) {
+            items.add(item(item, scope, isNullable));
+        }
+        return items.size() == 1 ? items.getFirst() : new JoinTree.Inner(items, List.of());
+    }
+
+    /// The items of a subquery that becomes the right side of a join: it has to keep a table.
+    JoinTree rightSide(NameScope scope, boolean isNullable) {
+        outerJoins++;
+        var items = items(scope, isNullable);
+        outerJoins--;
+        return items;
+    }
+
+    private JoinTree item(Query.FromItem item, NameScope scope, boolean isNullable) {
+        return switch (item) {
+            case Query.FromItem.Entry e -> entry(e.entry() + scope.offset, isNullable);
+            case Query.FromItem.Join join -> {
+                var tree = join(join, scope, isNullable);
+                if (join.entry() != 0) {
+                    level.setTree(join.entry() + scope.offset, tree);
+                }
+                yield tree;
+            }
+        };
+    }
+
+    private JoinTree join(Query.FromItem.Join join, NameScope scope, boolean isNullable) {
+        var kind = join.kind();
+        boolean nullsLeft = kind == Query.JoinKind.RIGHT || kind == Query.JoinKind.FULL;
+        boolean nullsRight = kind == Query.JoinKind.LEFT || kind == Query.JoinKind.FULL;
+        int around = outerJoins;
+        var enclosed = enclosing;
+        if (kind != Query.JoinKind.INNER) {
+            outerJoins++;
+            enclosing = new Enclosing(join, scope);
+        }
+        var left = item(join.left(), scope, isNullable || nullsLeft);
+        var right = item(join.right(), scope, isNullable || nullsRight);
+        outerJoins = around;
+        enclosing = enclosed;
+        var condition = join.condition();
+        if (kind == Query.JoinKind.INNER) {
+            var both = new JoinTree.Inner(List.of(left, right), List.of());
+            return condition == null
+                    ? both
+                    : new SemiJoinConversion(level, this)
+                            .attach(both, scope, condition, isNullable);
+        }
+        var conditions =
+                condition == null
+                        ? List.<JoinTree.Condition>of()
+                        : List.of(new JoinTree.Condition(scope, condition));
+        return kind == Query.JoinKind.RIGHT
+                ? new JoinTree.Outer(Query.JoinKind.LEFT, right, left, conditions, false)
+                : new JoinTree.Outer(kind, left, right, conditions, false);
+    }
+
+    JoinTree entry(int entry, boolean isNullable) {
+        var member = level.member(entry);
+        return switch (member.entry()) {
+            case RangeEntry.Subquery e
+                    when !level.isBarrier(entry)
+                            && canMerge(e.query(), e.isLateral(), isNullable)
+                            && !level.planning.expansion.isTooLarge(e.query(), member.scope())
+                            && !(e.isLateral() && crossesOuterJoin(e.query(), member.scope())) ->
+                    merge(entry, e.query(), member.scope(), isNullable);
+            case RangeEntry.CteReference e -> {
+                var defining = member.scope().up(e.levelsUp());
+                var query = CtePlanner.inlined(defining, e.name());
+                if (query == null) {
+                    yield new JoinTree.Leaf(entry);
+                }
+                if (canMerge(query, false, isNullable)
+                        && !level.planning.expansion.isTooLarge(query, defining)) {
+                    yield merge(entry, query, defining, isNullable);
+                }
+                level.replace(entry, CtePlanner.asSubquery(e, query), defining);
+                yield new JoinTree.Leaf(entry);
+            }
+            default -> new JoinTree.Leaf(entry);
+        };
+    }
+
+    private boolean crossesOuterJoin(Query lateral, NameScope scope) {
+        var around = enclosing;
+        boolean isInside =
+                around != null
+                        && around.scope().equals(scope)
+                        && LateralChecks.looksOutOf(lateral, around.join());
+        return isInside || LateralChecks.looksOutOfOwnJoin(lateral);
+    }
+
+    private JoinTree merge(int entry, Query query, NameScope around, boolean isNullable) {
+        var scope = level.merge(query, around);
+        var tree = query(scope, isNullable);
+        level.setMerged(entry, scope, tree, isNullable);
+        return tree;
+    }
+
+    /// Whether the query only joins, filters and computes: then its parts can be planned together
+    /// with those around it. The level takes over locks that a clause of its own has asked for.
+    private boolean canMerge(Query query, boolean isLateral, boolean isNullable) {
+        boolean isSimple =
+                query.command == Query.Command.SELECT
+                        && query.setOperation == null
+                        && !query.hasAggregates
+                        && !query.hasWindows
+                        && !query.hasSetReturning
+                        && query.groupBy.isEmpty()
+                        && query.groupingSets.isEmpty()
+                        && query.having == null
+                        && query.distinct.isEmpty()
+                        && query.orderBy.isEmpty()
+                        && query.limit == null
+                        && query.offset == null
+                        && query.rowMarks.stream().allMatch(Query.RowMark::isPushedDown)
+                        && query.ctes.isEmpty();
+        if (!isSimple || (isNullable && (isLateral || query.from.isEmpty()))) {
+            return false;
+        }
+        // The one row of a SELECT without FROM counts when the other side of an outer join has
+        // none.
+        if (query.from.isEmpty() && (query.where != null || outerJoins > 0)) {
+            return false;
+        }
+        // A grouping set makes one column null and keeps another, even if both stand for the same
+        // expression. So the columns must stay apart.
+        if (!level.scope.query.groupingSets.isEmpty()) {
+            return false;
+        }
+        for (var target : query.targets) {
+            boolean[] isVolatile = {false};
+            QueryWalk.expression(
+                    target.expression(),
+                    (node, _) -> isVolatile[0] |= VolatilityCheck.isVolatileItself(node));
+            if (isVolatile[0]) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

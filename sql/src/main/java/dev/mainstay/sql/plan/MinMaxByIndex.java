@@ -1,0 +1,151 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.PlanTree;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// `min` and `max` of a whole table: the first row in an index's order, instead of all rows.
+final class MinMaxByIndex {
+
+    /// The operator by which the aggregate's result comes first, by the aggregate.
+    private static final Map<Integer, Integer> SORTING = sorting();
+
+    private static final Expr.Const ONE = new Expr.Const(Oids.INT8, -1, 1L, 0);
+
+    private final QueryLevel level;
+    private final Query query;
+    private final ExpressionPreprocessor preparer;
+
+    MinMaxByIndex(QueryLevel level, ExpressionPreprocessor preparer) {
+        this.level = level;
+        this.query = level.scope.query;
+        this.preparer = preparer;
+    }
+
+    private static Map<Integer, Integer> sorting() {
+        var sorting = new HashMap<Integer, Integer>();
+        for (var row : Seed.of("pg_aggregate").rows()) {
+            if (row.oid("aggsortop") != 0) {
+                sorting.put(row.oid("aggfnoid"), row.oid("aggsortop"));
+            }
+        }
+        return sorting;
+    }
+
+    /// What stands for each aggregate, or null if looking at all rows is better.
+    ///
+    /// @param all what it costs to read all rows
+    @Nullable Map<Expr, Expr> plan(Plan.Cost all) {
+        if (!isSimple()) {
+            return null;
+        }
+        var calls = new ArrayList<Expr.AggregateCall>();
+        query.targets.forEach(target -> collect(target.expression(), calls));
+        var steps = new ArrayList<PlanDraft>();
+        double total = 0;
+        for (var call : calls) {
+            var step = first(call);
+            if (step == null) {
+                return null;
+            }
+            steps.add(step);
+            total += step.plan().cost().total();
+        }
+        if (calls.isEmpty() || total > all.total()) {
+            return null;
+        }
+        var values = new HashMap<Expr, Expr>();
+        for (int i = 0; i < calls.size(); i++) {
+            values.put(preparer.apply(calls.get(i)), value(calls.get(i), steps.get(i)));
+        }
+        return values;
+    }
+
+    private boolean isSimple() {
+        return query.groupBy.isEmpty()
+                && query.groupingSets.isEmpty()
+                && query.having == null
+                && !query.hasWindows
+                && !query.hasSetReturning
+                && query.ctes.isEmpty()
+                && level.pushed.isEmpty()
+                && query.from.size() == 1
+                && query.from.getFirst() instanceof Query.FromItem.Entry entry
+                && query.range.get(entry.entry() - 1) instanceof RangeEntry.Table;
+    }
+
+    private static void collect(Expr expression, List<Expr.AggregateCall> calls) {
+        if (expression instanceof Expr.AggregateCall call) {
+            calls.add(call);
+        } else {
+            ExprTree.each(expression, child -> collect(child, calls));
+        }
+    }
+
+    /// The first value in order, if an index gives that order; else null.
+    private @Nullable PlanDraft first(Expr.AggregateCall call) {
+        var sorting = SORTING.get(call.function());
+        if (sorting == null
+                || call.arguments().size() != 1
+                || call.filter() != null
+                || call.levelsUp() != 0
+                || !(call.arguments().getFirst() instanceof Expr.Var)) {
+            return null;
+        }
+        var inner =
+                new QueryLevel(level.planning, level, ordered(call, sorting), level.scope.parent);
+        var step = Planner.plan(inner);
+        return inner.isIndependent() && !hasSort(step.plan()) ? step : null;
+    }
+
+    private Query ordered(Expr.AggregateCall call, int sorting) {
+        var argument = call.arguments().getFirst();
+        var ordered = new Query();
+        ordered.range.addAll(query.range);
+        ordered.from = query.from;
+        var present = new Expr.NullTest(argument, true, false, 0);
+        ordered.where =
+                query.where == null
+                        ? present
+                        : new Expr.Bool(Expr.BoolKind.AND, List.of(query.where, present), 0);
+        ordered.targets.add(new Query.Target(argument, "first", 1, false, 0, 0, 0));
+        boolean isDescending = BuiltInOperators.get(sorting).name().equals(">");
+        int type = BuiltInOperators.get(sorting).left();
+        int family = OperatorFamilies.of(sorting).getFirst().family();
+        int equality = OperatorFamilies.operator(family, type, type, OperatorFamilies.EQUAL);
+        ordered.orderBy =
+                List.of(new Query.GroupClause(1, equality, sorting, isDescending, isDescending));
+        ordered.limit = ONE;
+        ordered.hasSubLinks = query.hasSubLinks;
+        return ordered;
+    }
+
+    private static boolean hasSort(Plan plan) {
+        return plan instanceof Plan.Sort
+                || PlanTree.inputs(plan).stream().anyMatch(MinMaxByIndex::hasSort);
+    }
+
+    private Expr value(Expr.AggregateCall call, PlanDraft step) {
+        return new Expr.SubPlan(
+                Expr.SubLinkKind.EXPR,
+                null,
+                level.planning.add(step.plan()),
+                List.of(),
+                List.of(),
+                false,
+                false,
+                call.type(),
+                -1);
+    }
+}

@@ -1,0 +1,281 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import java.util.ArrayList;
+import java.util.List;
+
+/// INSERT, UPDATE and DELETE: a plan that finds or makes the rows, and the step that writes them.
+final class ModifyPlanner {
+
+    private final QueryLevel level;
+    private final Query query;
+    private final Relation table;
+    private final int entry;
+    private final List<Query.ViewCheck> viewChecks = new ArrayList<>();
+
+    ModifyPlanner(QueryLevel level) {
+        this.level = level;
+        this.query = level.scope.query;
+        this.entry = query.resultEntry;
+        this.table =
+                level.planning.relation(
+                        level.member(entry).entry() instanceof RangeEntry.Subquery view
+                                ? view.view()
+                                : ((RangeEntry.Table) level.member(entry).entry()).relation());
+        level.isVolatile = true;
+    }
+
+    PlanDraft plan() {
+        new CtePlanner(level.scope).plan();
+        var source = new FromPlanner(level);
+        if (query.command == Query.Command.MERGE) {
+            return new PlanDraft(merge(source), RowLayout.EMPTY, List.of());
+        }
+        var returning = new ArrayList<Expr>(query.returning.size());
+        for (var target : query.returning) {
+            returning.add(source.preparer.apply(written(target.expression())));
+        }
+        for (var check : query.viewChecks) {
+            var condition = source.preparer.apply(check.condition());
+            var stored = new Stored(RowLayout.EMPTY).apply(condition);
+            viewChecks.add(new Query.ViewCheck(check.view(), stored));
+        }
+        var plan =
+                query.command == Query.Command.INSERT
+                        ? insert(source, returning)
+                        : table.kind() == RelationKind.VIEW
+                                ? changeOfView(source, returning)
+                                : change(source, returning);
+        return new PlanDraft(plan, new RowLayout(returning), List.of());
+    }
+
+    private Plan insert(FromPlanner source, List<Expr> returning) {
+        var values = new ArrayList<Expr>(table.columns().size());
+        for (var column : table.columns()) {
+            values.add(new Expr.Const(column.type(), column.typmod(), null, 0));
+        }
+        for (var target : query.targets) {
+            if (target.attribute() > 0) {
+                values.set(target.attribute() - 1, source.preparer.apply(target.expression()));
+            }
+        }
+        var rows = source.plan(values, List.of(), null).project(values, level.planning.costs);
+        var stored = new Stored(RowLayout.EMPTY);
+        return new Plan.Modify(
+                query.command,
+                table,
+                alias(),
+                rows.plan(),
+                new int[0],
+                List.of(),
+                -1,
+                RowRuleReader.read(table, level.planning.context).with(viewChecks),
+                null,
+                query.onConflict == null ? null : conflict(query.onConflict, source.preparer),
+                stored.all(returning),
+                rows.plan().cost());
+    }
+
+    private Plan change(FromPlanner source, List<Expr> returning) {
+        var values = new ArrayList<Expr>(query.targets.size());
+        var updated = new ArrayList<Integer>(query.targets.size());
+        for (var target : query.targets) {
+            if (target.attribute() > 0) {
+                updated.add(target.attribute());
+                values.add(source.preparer.apply(target.expression()));
+            }
+        }
+        var needed = new ArrayList<>(values);
+        returning.forEach(expression -> others(expression, needed));
+        source.lock(List.of(entry));
+        var rows = source.plan(needed, List.of(), null);
+        return new Plan.Modify(
+                query.command,
+                table,
+                alias(),
+                rows.plan(),
+                updated.stream().mapToInt(Integer::intValue).toArray(),
+                rows.resolver().all(values),
+                rows.layout().place(RowLockPlanner.key(entry)),
+                RowRuleReader.read(table, level.planning.context).with(viewChecks),
+                source.recheck(rows),
+                null,
+                new Stored(rows.layout()).all(returning),
+                rows.plan().cost());
+    }
+
+    /// What a view shows of a row that a trigger has written is not what its query would give.
+    private Expr written(Expr expression) {
+        if (table.kind() != RelationKind.VIEW) {
+            return expression;
+        }
+        return expression instanceof Expr.Var column && column.entry() == entry
+                ? stored(column, 0)
+                : ExprTree.map(expression, this::written);
+    }
+
+    private Plan changeOfView(FromPlanner source, List<Expr> returning) {
+        var values = new ArrayList<Expr>();
+        var updated = new ArrayList<Integer>();
+        for (var target : query.targets) {
+            if (target.attribute() > 0) {
+                updated.add(target.attribute());
+                values.add(source.preparer.apply(target.expression()));
+            }
+        }
+        var old = new ArrayList<Expr>();
+        for (var column : table.columns()) {
+            var shown = new Expr.Var(entry, column.number(), column.type(), column.typmod(), 0, 0);
+            old.add(source.preparer.apply(shown));
+        }
+        var all = new ArrayList<>(old);
+        all.addAll(values);
+        returning.forEach(expression -> others(expression, all));
+        var rows = source.plan(all, List.of(), null).project(all, level.planning.costs);
+        return new Plan.Modify(
+                query.command,
+                table,
+                alias(),
+                rows.plan(),
+                updated.stream().mapToInt(Integer::intValue).toArray(),
+                rows.resolver().all(values),
+                -1,
+                RowRuleReader.read(table, level.planning.context),
+                null,
+                null,
+                new Stored(rows.layout()).all(returning),
+                rows.plan().cost());
+    }
+
+    private Plan merge(FromPlanner source) {
+        source.lock(List.of(entry));
+        var needed = new ArrayList<Expr>();
+        var actions = new ArrayList<Query.MergeAction>();
+        for (var action : query.mergeActions) {
+            var when = source.preparer.optional(action.condition());
+            var targets = new ArrayList<Query.Target>();
+            for (var target : action.targets()) {
+                targets.add(target.with(source.preparer.apply(target.expression())));
+                needed.add(targets.getLast().expression());
+            }
+            needed.addAll(Simplifier.conjuncts(when));
+            actions.add(new Query.MergeAction(action.isMatched(), action.command(), when, targets));
+        }
+        var rows = source.plan(needed, List.of(), null);
+        var steps = new ArrayList<Plan.MergeStep>();
+        for (var action : actions) {
+            var columns = action.targets().stream().mapToInt(Query.Target::attribute).toArray();
+            var values = action.targets().stream().map(Query.Target::expression).toList();
+            steps.add(
+                    new Plan.MergeStep(
+                            action.isMatched(),
+                            action.command(),
+                            rows.resolver().optional(action.condition()),
+                            columns,
+                            rows.resolver().all(values)));
+        }
+        return new Plan.Modify(
+                query.command,
+                table,
+                alias(),
+                rows.plan(),
+                new int[0],
+                List.of(),
+                rows.layout().place(RowLockPlanner.key(entry)),
+                RowRuleReader.read(table, level.planning.context),
+                source.recheck(rows),
+                null,
+                List.of(),
+                steps,
+                rows.plan().cost());
+    }
+
+    private String alias() {
+        return level.member(entry).entry().alias();
+    }
+
+    /// Columns of other tables in RETURNING.
+    private void others(Expr expression, List<Expr> needed) {
+        if (expression instanceof Expr.Var column) {
+            if (column.entry() != entry) {
+                needed.add(column);
+            }
+        } else {
+            ExprTree.each(expression, child -> others(child, needed));
+        }
+    }
+
+    private Plan.Conflict conflict(Query.OnConflict conflict, ExpressionPreprocessor preparer) {
+        var updated = new ArrayList<Integer>();
+        var values = new ArrayList<Expr>();
+        for (var target : conflict.assignments()) {
+            updated.add(target.attribute());
+            values.add(proposed(preparer.apply(target.expression()), conflict.excludedEntry()));
+        }
+        var where = preparer.optional(conflict.where());
+        return new Plan.Conflict(
+                new ArbiterIndexes(level.planning.context, table).of(conflict),
+                conflict.isUpdate(),
+                updated.stream().mapToInt(Integer::intValue).toArray(),
+                values,
+                where == null ? null : proposed(where, conflict.excludedEntry()));
+    }
+
+    /// The existing row is input 0, the proposed one input 1, both by attribute number.
+    private Expr proposed(Expr expression, int excluded) {
+        if (expression instanceof Expr.Var column) {
+            return stored(column, column.entry() == excluded ? 1 : 0);
+        }
+        return ExprTree.map(expression, child -> proposed(child, excluded));
+    }
+
+    private Expr stored(Expr.Var column, int input) {
+        int attribute = column.attribute();
+        if (attribute > 0) {
+            return new Expr.Slot(input, attribute - 1, column.type(), column.typmod());
+        }
+        if (attribute == -6) {
+            return new Expr.Const(column.type(), -1, (long) table.oid(), 0);
+        }
+        if (attribute < 0) {
+            throw SqlException.unsupported("a system column of a row that is being written");
+        }
+        var fields = new ArrayList<Expr>();
+        var names = new ArrayList<String>();
+        for (var part : table.columns()) {
+            fields.add(new Expr.Slot(input, part.number() - 1, part.type(), part.typmod()));
+            names.add(part.name());
+        }
+        return new Expr.Row(column.type(), fields, names, 0);
+    }
+
+    /// RETURNING sees the written row as input 0, the plan's row as input 1.
+    private final class Stored {
+
+        private final RowLayout below;
+
+        Stored(RowLayout below) {
+            this.below = below;
+        }
+
+        List<Expr> all(List<Expr> expressions) {
+            return ExprTree.map(expressions, this::apply);
+        }
+
+        private Expr apply(Expr expression) {
+            if (expression instanceof Expr.Var column) {
+                return column.entry() == entry
+                        ? stored(column, 0)
+                        : new Expr.Slot(1, below.place(column), column.type(), column.typmod());
+            }
+            return ExprTree.map(expression, this::apply);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.mainstay.sql.plan;
+
+import java.util.List;
+
+/// Drops ways that are no better than another one in anything.
+final class PathPruning {
+
+    private static final double NEARLY = 1.01;
+
+    private PathPruning() {}
+
+    static void prune(List<Path> paths) {
+        for (int i = 0; i < paths.size(); i++) {
+            for (int j = 0; j < paths.size(); j++) {
+                if (i != j && isWorse(paths.get(i), paths.get(j), i > j)) {
+                    paths.remove(i--);
+                    break;
+                }
+            }
+        }
+    }
+
+    /// Whether a way with these costs, to the same rows as the others, need not be made at all.
+    static boolean isBeaten(
+            List<Path> paths, double startup, double total, long needs, List<Path.Order> order) {
+        for (var other : paths) {
+            if (other.cost().total() <= total * NEARLY
+                    && other.cost().startup() <= startup * NEARLY
+                    && TableSets.contains(needs, other.needs())
+                    && SortOrders.satisfies(other.order(), order)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Adds a way unless there is a better one, and drops those that it beats.
+    static void add(List<Path> paths, Path path) {
+        for (var other : paths) {
+            if (isWorse(path, other, true)) {
+                return;
+            }
+        }
+        paths.removeIf(other -> isWorse(other, path, false));
+        paths.add(path);
+    }
+
+    /// @param isLater who goes if both are alike
+    private static boolean isWorse(Path path, Path other, boolean isLater) {
+        var cost = path.cost();
+        var least = other.cost();
+        return TableSets.contains(path.needs(), other.needs())
+                && least.total() <= cost.total() * NEARLY
+                && least.startup() <= cost.startup() * NEARLY
+                && least.rows() <= cost.rows() * NEARLY
+                && SortOrders.satisfies(other.order(), path.order())
+                && (isLater
+                        || least.total() * NEARLY < cost.total()
+                        || least.startup() * NEARLY < cost.startup()
+                        || !SortOrders.satisfies(path.order(), other.order())
+                        || path.needs() != other.needs());
+    }
+}

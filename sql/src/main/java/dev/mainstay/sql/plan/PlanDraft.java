@@ -1,0 +1,134 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// A plan under construction: what its rows hold, and by which of the query's expressions they are
+/// ordered.
+record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
+
+    SlotResolver resolver() {
+        return new SlotResolver(layout, null, null);
+    }
+
+    PlanDraft with(Plan next) {
+        return new PlanDraft(next, layout, order);
+    }
+
+    PlanDraft unordered(Plan next) {
+        return new PlanDraft(next, layout, List.of());
+    }
+
+    boolean isOrderedBy(List<Expr.SortKey> keys) {
+        if (keys.size() > order.size()) {
+            return false;
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            var key = keys.get(i);
+            var have = order.get(i);
+            if (key.operator() != have.operator()
+                    || key.areNullsFirst() != have.areNullsFirst()
+                    || !key.expression().equals(have.expression())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Gives exactly these expressions.
+    PlanDraft project(List<Expr> expressions, Costs costs) {
+        if (expressions.equals(layout.columns())) {
+            return this;
+        }
+        var ready = withSets(expressions, costs);
+        if (ready.plan instanceof Plan.ProjectSet && expressions.equals(ready.layout.columns())) {
+            return ready;
+        }
+        var computed = ready.resolver().all(expressions);
+        return new PlanDraft(
+                new Plan.Project(ready.plan, computed, costs.project(ready.plan.cost(), computed)),
+                new RowLayout(expressions),
+                ready.order);
+    }
+
+    /// Adds columns for those of these expressions that are computed and not there yet.
+    PlanDraft withColumns(List<Expr> expressions, Costs costs) {
+        var all = new ArrayList<>(layout.columns());
+        var present = new HashSet<>(all);
+        for (var expression : expressions) {
+            if (!(expression instanceof Expr.Const) && present.add(expression)) {
+                all.add(expression);
+            }
+        }
+        return all.size() == layout.size() ? this : project(all, costs);
+    }
+
+    /// Runs the set-returning functions inside these expressions, inner ones first; those that can
+    /// run at the same time do so side by side.
+    private PlanDraft withSets(List<Expr> expressions, Costs costs) {
+        var step = this;
+        while (true) {
+            var calls = new ArrayList<Expr>();
+            for (var expression : expressions) {
+                step.collectSets(expression, calls);
+            }
+            if (calls.isEmpty()) {
+                return step;
+            }
+            boolean isLast = expressions.stream().allMatch(e -> calls.contains(e) || !hasSet(e));
+            var columns = isLast ? expressions : step.layout.with(calls).columns();
+            var computed = step.resolver().all(columns);
+            step =
+                    new PlanDraft(
+                            new Plan.ProjectSet(
+                                    step.plan,
+                                    computed,
+                                    costs.projectSet(step.plan.cost(), computed)),
+                            new RowLayout(columns),
+                            step.order);
+            if (isLast) {
+                return step;
+            }
+        }
+    }
+
+    /// The calls that return sets, have not run, and whose arguments are ready.
+    private void collectSets(Expr expression, List<Expr> calls) {
+        if (layout.place(expression) >= 0 || !hasSet(expression)) {
+            return;
+        }
+        int before = calls.size();
+        ExprTree.each(expression, child -> collectSets(child, calls));
+        if (calls.size() == before && isSet(expression) && !calls.contains(expression)) {
+            boolean isReady = true;
+            for (var argument : ((Expr.FunctionCall) expression).arguments()) {
+                isReady &= !hasSet(argument) || layout.place(argument) >= 0;
+            }
+            if (isReady) {
+                calls.add(expression);
+            }
+        }
+    }
+
+    static boolean hasSet(Expr expression) {
+        return ExprTree.contains(expression, PlanDraft::isSet);
+    }
+
+    private static boolean isSet(Expr expression) {
+        return expression instanceof Expr.FunctionCall call && call.returnsSet();
+    }
+
+    static boolean any(List<Expr> expressions, Predicate<Expr> test) {
+        for (var expression : expressions) {
+            if (test.test(expression)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import java.util.List;
+
+/// A condition on the result of a subquery, offered to the subquery: the earlier rows go, the
+/// better.
+final class PushedCondition {
+
+    /// In the terms of the query outside; its only columns are those of `entry`.
+    final Expr condition;
+
+    private final int entry;
+
+    /// Whether the subquery asks it itself, so that nobody else has to.
+    boolean isTaken;
+
+    private PushedCondition(Expr condition, int entry) {
+        this.condition = condition;
+        this.entry = entry;
+    }
+
+    static boolean canPush(Expr condition) {
+        return !ExprTree.contains(
+                condition,
+                part ->
+                        part instanceof Expr.SubPlan
+                                || VolatilityCheck.isVolatileItself(part)
+                                || (part instanceof Expr.Var column && column.attribute() <= 0));
+    }
+
+    static PushedCondition of(Expr condition, int entry) {
+        return new PushedCondition(condition, entry);
+    }
+
+    /// The same for an operand of a union, whose columns may have other types.
+    PushedCondition to(int operand, List<? extends Expr> columns) {
+        return new PushedCondition(converted(condition, columns), operand);
+    }
+
+    private Expr converted(Expr expression, List<? extends Expr> columns) {
+        if (expression instanceof Expr.Var column && column.entry() == entry) {
+            return ImplicitConversion.convert(
+                    columns.get(column.attribute() - 1), column.type(), column.typmod());
+        }
+        return ExprTree.map(expression, child -> converted(child, columns));
+    }
+
+    /// The condition over what the columns of the result are made of.
+    Expr over(List<? extends Expr> results) {
+        return over(condition, results);
+    }
+
+    private Expr over(Expr expression, List<? extends Expr> results) {
+        if (expression instanceof Expr.Var column && column.entry() == entry) {
+            return results.get(column.attribute() - 1);
+        }
+        return ExprTree.map(expression, child -> over(child, results));
+    }
+
+    /// Whether one of the result's columns that it speaks of is what `test` looks for.
+    boolean isAbout(List<? extends Expr> results, java.util.function.Predicate<Expr> test) {
+        return ExprTree.contains(
+                condition,
+                part ->
+                        part instanceof Expr.Var column
+                                && column.entry() == entry
+                                && test.test(results.get(column.attribute() - 1)));
+    }
+
+    /// How many nodes the condition gains when `results` stand for its columns.
+    long growth(List<Expr> results) {
+        return Expansion.nodes(over(results)) - Expansion.nodes(condition);
+    }
+}

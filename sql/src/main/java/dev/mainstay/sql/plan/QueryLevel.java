@@ -1,0 +1,343 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.SecurityBarriers;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// A query that gets a plan of its own, with those merged into it: their range entries in one list,
+/// and the values that it is handed from the levels around it.
+final class QueryLevel {
+
+    private static final int FIRST_PLACEHOLDER = 1 << 20;
+
+    final PlannerState planning;
+    final @Nullable QueryLevel parent;
+    final NameScope scope;
+
+    private final List<Member> members = new ArrayList<>();
+    private final Map<Outer, Expr.Param> outer = new LinkedHashMap<>();
+
+    /// Columns that are expressions over other entries, as far as they were asked for.
+    private final Map<Long, Expr> computed = new HashMap<>();
+
+    /// Entries with a bit of their own, by its number.
+    private final List<Integer> tables = new ArrayList<>();
+
+    /// What joins and merged queries have become, by their entry.
+    private final Map<Integer, JoinTree> trees = new HashMap<>();
+
+    private final Map<Integer, Merged> merged = new HashMap<>();
+    private final List<Placeholder> placeholders = new ArrayList<>();
+
+    /// Conditions on the result that this level may ask itself.
+    List<PushedCondition> pushed = List.of();
+
+    /// The places of the result's columns that are asked for, or null for all.
+    @Nullable Set<Integer> wanted;
+
+    /// Whether a run with the same parameters may give something else.
+    boolean isVolatile;
+
+    /// Whether semi-joins keep the columns of their partner, because a [Recheck] needs them.
+    boolean keepsPartners;
+
+    /// A range entry, and where its own expressions belong.
+    record Member(RangeEntry entry, NameScope scope) {}
+
+    private record Merged(NameScope scope, JoinTree tree, boolean isNullable) {}
+
+    /// A computed column of a merged query that an outer join can turn into null: computed once all
+    /// of the query's `tables` are joined.
+    record Placeholder(int entry, Expr expression, long tables) {
+
+        Expr.Var column() {
+            return new Expr.Var(entry, 1, expression.type(), expression.typmod(), 0, 0);
+        }
+    }
+
+    /// An expression of a level further out.
+    private record Outer(QueryLevel owner, Expr expression) {}
+
+    /// @param around where the query's references outwards begin
+    QueryLevel(
+            PlannerState planning,
+            @Nullable QueryLevel parent,
+            Query query,
+            @Nullable NameScope around) {
+        Interrupts.check();
+        this.planning = planning;
+        this.parent = parent;
+        this.scope = new NameScope(this, query, around, 0);
+        add(scope);
+    }
+
+    /// Merges another query's range table into this one.
+    NameScope merge(Query query, NameScope around) {
+        var merged = new NameScope(this, query, around, members.size());
+        add(merged);
+        return merged;
+    }
+
+    private void add(NameScope merged) {
+        for (var entry : merged.query.range) {
+            members.add(new Member(entry, merged));
+        }
+    }
+
+    /// Entries count from 1.
+    Member member(int entry) {
+        return members.get(entry - 1);
+    }
+
+    int entries() {
+        return members.size();
+    }
+
+    /// Adds an entry that the query does not have.
+    int add(RangeEntry entry, NameScope in) {
+        members.add(new Member(entry, in));
+        return members.size();
+    }
+
+    void replace(int entry, RangeEntry by, NameScope in) {
+        members.set(entry - 1, new Member(by, in));
+    }
+
+    /// What a column of the range table is here: itself, or for the columns of joins and merged
+    /// queries an expression.
+    Expr column(Expr.Var column) {
+        boolean isJoin =
+                column.entry() <= members.size()
+                        && member(column.entry()).entry() instanceof RangeEntry.Join;
+        if (!isJoin && !merged.containsKey(column.entry())) {
+            return column;
+        }
+        long key = ((long) column.entry() << 32) | column.attribute();
+        var known = computed.get(key);
+        if (known == null) {
+            known = isJoin ? joined(column) : merged(column);
+            computed.put(key, known);
+        }
+        return known;
+    }
+
+    private Expr joined(Expr.Var column) {
+        var member = member(column.entry());
+        var expressions = ((RangeEntry.Join) member.entry()).expressions();
+        var preparer = new ExpressionPreprocessor(this, member.scope());
+        return column.attribute() > 0
+                ? preparer.apply(expressions.get(column.attribute() - 1))
+                : new Expr.Row(
+                        column.type(), preparer.all(expressions), member.entry().columns(), 0);
+    }
+
+    private Expr merged(Expr.Var column) {
+        var source = merged.get(column.entry());
+        if (source == null) {
+            throw new IllegalStateException("not merged: " + column);
+        }
+        var preparer = new ExpressionPreprocessor(this, source.scope());
+        var results = new ArrayList<Expr>();
+        for (var target : source.scope().query.targets) {
+            if (!target.isJunk()) {
+                results.add(target.expression());
+            }
+        }
+        var expression =
+                column.attribute() > 0
+                        ? preparer.apply(results.get(column.attribute() - 1))
+                        : new Expr.Row(
+                                column.type(),
+                                preparer.all(results),
+                                member(column.entry()).entry().columns(),
+                                0);
+        return source.isNullable() ? nullable(expression, source.tree()) : expression;
+    }
+
+    /// Whether columns of merged queries must stay columns, because grouping sets make nulls of
+    /// them.
+    boolean keepsColumns() {
+        return scope.query.groupingSets.size() > 1;
+    }
+
+    /// An expression that an outer join turns into null: one that would not be null by itself is
+    /// computed below that join, and is a column above it.
+    private Expr nullable(Expr expression, JoinTree tree) {
+        long tables = visible(tree);
+        boolean isNullToo =
+                keepsColumns()
+                        ? expression instanceof Expr.Var
+                        : TableSets.meet(new Strictness(this).withValue(expression), tables);
+        if (isNullToo) {
+            return expression;
+        }
+        return addPlaceholder(expression, tables);
+    }
+
+    /// A new column that holds the expression's value from the join of these tables on.
+    Expr addPlaceholder(Expr expression, long tables) {
+        int entry = FIRST_PLACEHOLDER + placeholders.size();
+        placeholders.add(new Placeholder(entry, expression, tables));
+        return placeholders.getLast().column();
+    }
+
+    @Nullable Placeholder placeholder(int entry) {
+        return entry < FIRST_PLACEHOLDER ? null : placeholders.get(entry - FIRST_PLACEHOLDER);
+    }
+
+    /// The expression with what its computed columns stand for: below the outer joins that could
+    /// make them null.
+    Expr expanded(Expr expression) {
+        if (placeholders.isEmpty()) {
+            return expression;
+        }
+        if (expression instanceof Expr.Var column) {
+            var computed = placeholder(column.entry());
+            return computed == null ? column : expanded(computed.expression());
+        }
+        return ExprTree.map(expression, this::expanded);
+    }
+
+    List<Placeholder> placeholders() {
+        return placeholders;
+    }
+
+    void setTree(int entry, JoinTree tree) {
+        trees.put(entry, tree);
+    }
+
+    void setMerged(int entry, NameScope scope, JoinTree tree, boolean isNullable) {
+        trees.put(entry, tree);
+        merged.put(entry, new Merged(scope, tree, isNullable));
+    }
+
+    /// Of the query that an entry was, if that is merged.
+    @Nullable NameScope mergedScope(int entry) {
+        var source = merged.get(entry);
+        return source == null ? null : source.scope();
+    }
+
+    /// The tables behind an entry, as a set of bits.
+    long bits(int entry) {
+        var placeholder = placeholder(entry);
+        if (placeholder != null) {
+            return placeholder.tables();
+        }
+        var tree = trees.get(entry);
+        if (tree != null) {
+            return bits(tree);
+        }
+        int place = tables.indexOf(entry);
+        if (place < 0) {
+            place = tables.size();
+            if (place >= TableSets.MOST) {
+                throw SqlException.unsupported("a join of more than " + TableSets.MOST + " tables");
+            }
+            tables.add(entry);
+        }
+        return 1L << place;
+    }
+
+    long bits(JoinTree tree) {
+        return switch (tree) {
+            case JoinTree.Leaf leaf -> bits(leaf.entry());
+            case JoinTree.Inner inner -> {
+                long bits = 0;
+                for (var item : inner.items()) {
+                    bits |= bits(item);
+                }
+                yield bits;
+            }
+            case JoinTree.Outer outer -> bits(outer.left()) | bits(outer.right());
+        };
+    }
+
+    /// Those of the tree's tables whose columns are there above it.
+    private long visible(JoinTree tree) {
+        return switch (tree) {
+            case JoinTree.Leaf leaf -> bits(leaf.entry());
+            case JoinTree.Inner inner -> {
+                long bits = 0;
+                for (var item : inner.items()) {
+                    bits |= visible(item);
+                }
+                yield bits;
+            }
+            case JoinTree.Outer outer ->
+                    outer.kind() == Query.JoinKind.SEMI || outer.kind() == Query.JoinKind.ANTI
+                            ? visible(outer.left())
+                            : visible(outer.left()) | visible(outer.right());
+        };
+    }
+
+    /// The tables that an expression speaks of.
+    long bits(Expr expression) {
+        if (expression instanceof Expr.Var column) {
+            return bits(column.entry());
+        }
+        long[] bits = {0};
+        ExprTree.each(expression, child -> bits[0] |= bits(child));
+        return bits[0];
+    }
+
+    /// The entry of a single bit.
+    int entry(long bit) {
+        return tables.get(Long.numberOfTrailingZeros(bit));
+    }
+
+    /// The parameter by which an expression of a level further out arrives here.
+    Expr.Param parameter(QueryLevel owner, Expr expression) {
+        var key = new Outer(owner, expression);
+        var known = outer.get(key);
+        if (known != null) {
+            return known;
+        }
+        if (parent == null) {
+            throw new IllegalStateException("no level around the outermost one");
+        }
+        int number =
+                parent == owner
+                        ? planning.newParameter()
+                        : parent.parameter(owner, expression).number();
+        var parameter = new Expr.Param(number, true, expression.type(), expression.typmod(), 0);
+        outer.put(key, parameter);
+        return parameter;
+    }
+
+    /// What the parent sets before it runs this level's plan: parameters by number, with values in
+    /// the parent's terms. Those of levels further out are set already.
+    Map<Integer, Expr> arguments() {
+        var arguments = new LinkedHashMap<Integer, Expr>();
+        outer.forEach((key, parameter) -> {
+            if (key.owner() == parent) {
+                arguments.put(parameter.number(), key.expression());
+            }
+        });
+        return arguments;
+    }
+
+    /// Whether the plan gives the same whenever it runs in one execution of the statement.
+    boolean isIndependent() {
+        return outer.isEmpty();
+    }
+
+    /// Whether an entry is a view with `security_barrier`.
+    boolean isBarrier(int entry) {
+        var view =
+                member(entry).entry() instanceof RangeEntry.Subquery source && source.view() != 0
+                        ? planning.context.catalog().relation(source.view())
+                        : null;
+        return view != null && view.isOn(SecurityBarriers.OPTION);
+    }
+}

@@ -1,0 +1,51 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.query.Expr;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What stands in each column of a step's rows, in the query's own terms.
+final class RowLayout {
+
+    static final RowLayout EMPTY = new RowLayout(List.of());
+
+    private final List<Expr> columns;
+    private final Map<Expr, Integer> places;
+    private final boolean hasComputed;
+
+    RowLayout(List<Expr> columns) {
+        this.columns = columns;
+        places = HashMap.newHashMap(columns.size());
+        boolean computed = false;
+        for (int i = 0; i < columns.size(); i++) {
+            var column = columns.get(i);
+            places.putIfAbsent(column, i);
+            computed |= !(column instanceof Expr.Var);
+        }
+        hasComputed = computed;
+    }
+
+    List<Expr> columns() {
+        return columns;
+    }
+
+    int size() {
+        return columns.size();
+    }
+
+    /// The place of a column that holds exactly this expression's value, or -1.
+    int place(Expr expression) {
+        if (!hasComputed && !(expression instanceof Expr.Var)) {
+            return -1;
+        }
+        return places.getOrDefault(expression, -1);
+    }
+
+    RowLayout with(List<? extends Expr> more) {
+        var all = new ArrayList<>(columns);
+        all.addAll(more);
+        return new RowLayout(all);
+    }
+}

@@ -1,0 +1,96 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// FOR UPDATE and its like: the locks of a level, with those of the queries merged into it.
+final class RowLockPlanner {
+
+    private final QueryLevel level;
+
+    /// By the entries of the locked tables, in the order in which their rows are locked.
+    private final Map<Integer, Query.RowMark> marks = new LinkedHashMap<>();
+
+    /// Call it once the level has merged its subqueries.
+    RowLockPlanner(QueryLevel level) {
+        this.level = level;
+        add(level.scope);
+    }
+
+    private void add(NameScope scope) {
+        for (var mark : scope.query.rowMarks) {
+            int entry = mark.entry() + scope.offset;
+            var merged = level.mergedScope(entry);
+            if (merged != null) {
+                add(merged);
+            } else if (level.member(entry).entry() instanceof RangeEntry.Table) {
+                marks.put(entry, mark);
+            }
+        }
+    }
+
+    /// Whether the query has a locking clause at any depth.
+    static boolean areIn(Query query) {
+        boolean[] isFound = {false};
+        QueryWalk.all(
+                query,
+                new QueryWalk.Visitor() {
+                    @Override
+                    public void expression(Expr node, int depth) {}
+
+                    @Override
+                    public void query(Query inner) {
+                        isFound[0] |= !inner.rowMarks.isEmpty();
+                    }
+                });
+        return isFound[0];
+    }
+
+    /// Keeps the rows of an uncorrelated subquery that locks, for a reader that reads it more than
+    /// once. A second run would skip the rows that the statement has changed since, and `LIMIT 1
+    /// FOR UPDATE` would then choose a further row.
+    static Plan runOnce(QueryLevel subquery, Plan plan) {
+        return subquery.isIndependent() && areIn(subquery.scope.query)
+                ? new Plan.Materialize(plan, plan.cost())
+                : plan;
+    }
+
+    static Expr key(int entry) {
+        return new Expr.Var(entry, Plan.ROW_KEY, Oids.BYTEA, -1, 0, 0);
+    }
+
+    static Expr revision(int entry) {
+        return new Expr.Var(entry, Plan.ROW_REVISION, Oids.INT8, -1, 0, 0);
+    }
+
+    List<Integer> entries() {
+        return List.copyOf(marks.keySet());
+    }
+
+    /// Locks the rows of `step`, which `source` has planned.
+    PlanDraft plan(PlanDraft step, FromPlanner source) {
+        if (marks.isEmpty()) {
+            return step;
+        }
+        level.planning.locksRows = true;
+        var locks = new ArrayList<Plan.Lock>();
+        marks.forEach((entry, mark) -> {
+            var table = (RangeEntry.Table) level.member(entry).entry();
+            locks.add(
+                    new Plan.Lock(
+                            level.planning.relation(table.relation()),
+                            step.layout().place(key(entry)),
+                            mark.strength(),
+                            mark.waiting()));
+        });
+        return step.with(
+                new Plan.LockRows(step.plan(), locks, source.recheck(step), step.plan().cost()));
+    }
+}

@@ -1,0 +1,229 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.RangeEntry;
+import dev.mainstay.sql.query.SecurityBarriers;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the [BaseTable] of an entry. Subqueries, functions and the like are planned here: they
+/// have only one way to run.
+final class ScanPlanner {
+
+    private final QueryLevel level;
+
+    ScanPlanner(QueryLevel level) {
+        this.level = level;
+    }
+
+    /// What an entry asks of the others, as LATERAL allows.
+    List<Expr> asked(int entry) {
+        var member = level.member(entry);
+        var asked = new ArrayList<Expr>();
+        switch (member.entry()) {
+            // Also one that is not LATERAL itself: it may come from one that was, and is merged.
+            case RangeEntry.Subquery source ->
+                    QueryWalk.all(
+                            source.query(),
+                            (node, depth) -> ask(node, member.scope(), depth, asked));
+            case RangeEntry.Function source ->
+                    source.calls().forEach(call -> asked.addAll(columns(entry, call)));
+            case RangeEntry.Values source ->
+                    source.rows().forEach(row -> row.forEach(e -> asked.addAll(columns(entry, e))));
+            default -> {}
+        }
+        return asked;
+    }
+
+    private List<Expr> columns(int entry, Expr expression) {
+        var columns = new ArrayList<Expr>();
+        var scope = level.member(entry).scope();
+        QueryWalk.expression(expression, (node, depth) -> ask(node, scope, depth - 1, columns));
+        return columns;
+    }
+
+    /// @param depth of the query in which the node stands, below one that stands in `scope`
+    private void ask(Expr node, NameScope scope, int depth, List<Expr> asked) {
+        if (node instanceof Expr.Var column && column.levelsUp() > depth) {
+            var owner = scope.up(column.levelsUp() - depth - 1);
+            if (owner.level == level) {
+                int entry = column.entry() + owner.offset;
+                asked.add(
+                        level.column(
+                                new Expr.Var(
+                                        entry,
+                                        column.attribute(),
+                                        column.type(),
+                                        column.typmod(),
+                                        0,
+                                        0)));
+            }
+        }
+    }
+
+    /// @param columns that anybody asks for
+    BaseTable table(int entry, List<Expr> columns, List<Clause> filters) {
+        if (level.member(entry).entry() instanceof RangeEntry.Table source) {
+            var relation = level.planning.relation(source.relation());
+            return new BaseTable(level, entry, columns, filters, relation, null, List.of());
+        }
+        var handed = new ArrayList<Plan.Assign>();
+        var pushed = new LinkedHashMap<Clause, PushedCondition>();
+        boolean isBarrier = level.isBarrier(entry);
+        for (var clause : filters) {
+            if (PushedCondition.canPush(clause.expression)
+                    && (!isBarrier || SecurityBarriers.mayPass(clause.expression))) {
+                pushed.put(clause, PushedCondition.of(clause.expression, entry));
+            }
+        }
+        var plan = plan(entry, columns, List.copyOf(pushed.values()), handed);
+        var rest = new ArrayList<>(filters);
+        rest.removeIf(clause -> pushed.containsKey(clause) && pushed.get(clause).isTaken);
+        var step = new PlanDraft(plan, layout(entry, columns), List.of());
+        return new BaseTable(level, entry, columns, rest, null, step, handed);
+    }
+
+    private Plan plan(
+            int entry, List<Expr> columns, List<PushedCondition> pushed, List<Plan.Assign> handed) {
+        return switch (level.member(entry).entry()) {
+            case RangeEntry.Subquery source -> {
+                var inner = new QueryLevel(level.planning, level, source.query(), scope(entry));
+                inner.pushed = pushed;
+                inner.wanted = places(columns);
+                if (source.isLateral()
+                        && TableReferences.of(source.query(), scope(entry)).isVolatile()) {
+                    // It runs anew for each row outside, though only an unread column names that.
+                    asked(entry).forEach(column -> inner.parameter(level, column));
+                }
+                yield subquery(inner, handed);
+            }
+            case RangeEntry.Function source -> {
+                int width = source.types().size();
+                var calls = given(entry, source.calls(), handed);
+                var cost = new Plan.Cost(0, 10, 100, 8 * width);
+                yield new Plan.FunctionScan(
+                        source.alias(),
+                        calls,
+                        source.widths(),
+                        source.hasOrdinality(),
+                        source.columns(),
+                        source.types(),
+                        source.typmods(),
+                        cost);
+            }
+            case RangeEntry.Values source -> {
+                var rows = new ArrayList<List<Expr>>(source.rows().size());
+                for (var row : source.rows()) {
+                    rows.add(given(entry, row, handed));
+                }
+                int width = source.types().size();
+                double count = rows.size();
+                var cost = new Plan.Cost(0, count * Costs.TUPLE, count, 8 * width);
+                yield new Plan.ValuesScan(source.alias(), rows, width, cost);
+            }
+            case RangeEntry.CteReference source -> common(entry, source);
+            case RangeEntry.Join _, RangeEntry.Table _ ->
+                    throw new IllegalStateException("has no plan of its own");
+        };
+    }
+
+    /// All columns of the entry; those in use as the query has them.
+    private RowLayout layout(int entry, List<Expr> columns) {
+        var source = level.member(entry).entry();
+        Map<Integer, Expr> known = new HashMap<>();
+        for (var column : columns) {
+            known.put(((Expr.Var) column).attribute(), column);
+        }
+        var layout = new ArrayList<Expr>(source.types().size());
+        for (int i = 1; i <= source.types().size(); i++) {
+            var column = known.get(i);
+            layout.add(
+                    column != null
+                            ? column
+                            : new Expr.Var(
+                                    entry,
+                                    i,
+                                    source.types().get(i - 1),
+                                    source.typmods().get(i - 1),
+                                    0,
+                                    0));
+        }
+        return new RowLayout(layout);
+    }
+
+    private NameScope scope(int entry) {
+        return level.member(entry).scope();
+    }
+
+    /// Null if whole rows are asked for.
+    private static @Nullable Set<Integer> places(List<Expr> columns) {
+        var places = new HashSet<Integer>();
+        for (var column : columns) {
+            int attribute = ((Expr.Var) column).attribute();
+            if (attribute <= 0) {
+                return null;
+            }
+            places.add(attribute - 1);
+        }
+        return places;
+    }
+
+    private Plan subquery(QueryLevel inner, List<Plan.Assign> handed) {
+        var plan = Planner.plan(inner).plan();
+        level.isVolatile |= inner.isVolatile;
+        inner.arguments().forEach((number, value) -> handed.add(new Plan.Assign(number, value)));
+        return level.entries() > 1 ? RowLockPlanner.runOnce(inner, plan) : plan;
+    }
+
+    /// The expressions with parameters for other entries' columns, which LATERAL may name.
+    private List<Expr> given(int entry, List<Expr> expressions, List<Plan.Assign> handed) {
+        var preparer = new ExpressionPreprocessor(level, level.member(entry).scope());
+        return ExprTree.map(expressions, e -> given(preparer.apply(e), handed));
+    }
+
+    private Expr given(Expr expression, List<Plan.Assign> handed) {
+        if (!(expression instanceof Expr.Var column)) {
+            return ExprTree.map(expression, child -> given(child, handed));
+        }
+        for (var known : handed) {
+            if (known.value().equals(column)) {
+                return parameter(known.number(), column);
+            }
+        }
+        int number = level.planning.newParameter();
+        handed.add(new Plan.Assign(number, column));
+        return parameter(number, column);
+    }
+
+    private static Expr parameter(int number, Expr.Var column) {
+        return new Expr.Param(number, true, column.type(), column.typmod(), 0);
+    }
+
+    private Plan common(int entry, RangeEntry.CteReference source) {
+        var defining = level.member(entry).scope().up(source.levelsUp());
+        int width = source.types().size();
+        if (source.isSelf()) {
+            var union = defining.workTables.get(source.name());
+            if (union == null) {
+                throw new IllegalStateException("not inside " + source.name());
+            }
+            var cost = new Plan.Cost(0, 1, 100, 8 * width);
+            return new Plan.WorkTableScan(source.alias(), union, width, cost);
+        }
+        var plan = defining.ctePlans.get(source.name());
+        if (plan == null) {
+            throw new IllegalStateException("no plan for " + source.name());
+        }
+        var made = level.planning.subPlans.get(plan).cost();
+        var cost = new Plan.Cost(0, made.rows() * Costs.TUPLE, made.rows(), made.width());
+        return new Plan.CteScan(source.alias(), plan, width, cost);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import dev.mainstay.sql.query.RangeEntry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Turns EXISTS, NOT EXISTS and IN with a subquery into joins where a condition holds them at its
+/// top. NOT IN is none: it is not true once the subquery gives a null.
+final class SemiJoinConversion {
+
+    private final QueryLevel level;
+    private final JoinTreeBuilder builder;
+
+    SemiJoinConversion(QueryLevel level, JoinTreeBuilder builder) {
+        this.level = level;
+        this.builder = builder;
+    }
+
+    /// The tree with the condition on it, as joins as far as possible.
+    JoinTree attach(JoinTree tree, NameScope scope, Expr condition, boolean isNullable) {
+        var rest = new ArrayList<JoinTree.Condition>();
+        var joined = tree;
+        for (var part : decisive(parts(condition, new ArrayList<>()))) {
+            var join = part instanceof Expr.Const ? null : join(joined, scope, part, isNullable);
+            if (join == null) {
+                rest.add(new JoinTree.Condition(scope, part));
+            } else {
+                joined = join;
+            }
+        }
+        return rest.isEmpty() ? joined : new JoinTree.Inner(List.of(joined), rest);
+    }
+
+    /// Behind a part that is false ahead, no other is looked at: none of them can fail.
+    private List<Expr> decisive(List<Expr> parts) {
+        if (parts.size() > 1) {
+            for (var part : parts) {
+                if (Simplifier.isFalse(part)
+                        || Simplifier.isFalse(level.planning.context.fold(part))) {
+                    return List.of(Simplifier.FALSE);
+                }
+            }
+        }
+        return parts;
+    }
+
+    private static List<Expr> parts(Expr condition, List<Expr> to) {
+        if (condition instanceof Expr.Bool e && e.kind() == Expr.BoolKind.AND) {
+            e.arguments().forEach(part -> parts(part, to));
+        } else {
+            to.add(condition);
+        }
+        return to;
+    }
+
+    private @Nullable JoinTree join(
+            JoinTree left, NameScope scope, Expr condition, boolean isNullable) {
+        boolean isNegated = condition instanceof Expr.Bool e && e.kind() == Expr.BoolKind.NOT;
+        var inner = isNegated ? ((Expr.Bool) condition).arguments().getFirst() : condition;
+        if (!(inner instanceof Expr.SubLink link)) {
+            return null;
+        }
+        return switch (link.kind()) {
+            case EXISTS -> exists(left, scope, link.query(), isNegated, isNullable);
+            case ANY -> isNegated ? null : any(left, scope, link, isNullable);
+            default -> null;
+        };
+    }
+
+    private @Nullable JoinTree exists(
+            JoinTree left, NameScope scope, Query query, boolean isNegated, boolean isNullable) {
+        var where = query.where;
+        if (where == null || query.from.isEmpty() || !isOnlyWhere(query)) {
+            return null;
+        }
+        // The condition may speak of the rows outside, the subquery's FROM may not.
+        var condition = new Query();
+        condition.where = where;
+        var seen = TableReferences.of(condition, scope);
+        var from = new Query();
+        from.range.addAll(query.range);
+        from.from = query.from;
+        if (seen.entries() == 0
+                || seen.isVolatile()
+                || TableReferences.of(from, scope).entries() != 0
+                || !TableSets.contains(level.bits(left), seen.entries())) {
+            return null;
+        }
+        var inner = level.merge(query, scope);
+        var right = builder.rightSide(inner, isNullable);
+        var tree = attach(right, inner, where, isNullable);
+        return tree instanceof JoinTree.Inner(var items, var conditions) && items.size() == 1
+                ? join(isNegated, left, items.getFirst(), conditions)
+                : join(isNegated, left, tree, List.of());
+    }
+
+    private static JoinTree join(
+            boolean isNegated, JoinTree left, JoinTree right, List<JoinTree.Condition> conditions) {
+        var kind = isNegated ? Query.JoinKind.ANTI : Query.JoinKind.SEMI;
+        return new JoinTree.Outer(kind, left, right, conditions, false);
+    }
+
+    /// Whether the number of rows before WHERE says all: DISTINCT, ORDER BY and the columns do not
+    /// matter then.
+    private static boolean isOnlyWhere(Query query) {
+        return query.command == Query.Command.SELECT
+                && query.setOperation == null
+                && !query.hasAggregates
+                && !query.hasWindows
+                && !query.hasSetReturning
+                && query.groupingSets.isEmpty()
+                && query.having == null
+                && query.offset == null
+                && query.limit == null
+                && query.rowMarks.isEmpty()
+                && query.ctes.isEmpty();
+    }
+
+    private @Nullable JoinTree any(
+            JoinTree left, NameScope scope, Expr.SubLink link, boolean isNullable) {
+        var test = link.test();
+        if (test == null || TableReferences.of(link.query(), scope).entries() != 0) {
+            return null;
+        }
+        var outside = TableReferences.of(test, scope);
+        if (outside.entries() == 0
+                || outside.isVolatile()
+                || !TableSets.contains(level.bits(left), outside.entries())) {
+            return null;
+        }
+        int entry = level.add(subquery(link.query()), scope);
+        var right = builder.entry(entry, isNullable);
+        var condition = new JoinTree.Condition(scope, compared(test, entry - scope.offset));
+        return join(false, left, right, List.of(condition));
+    }
+
+    private static RangeEntry.Subquery subquery(Query query) {
+        var columns = new ArrayList<String>();
+        var types = new ArrayList<Integer>();
+        var typmods = new ArrayList<Integer>();
+        for (var target : query.targets) {
+            if (!target.isJunk()) {
+                columns.add(target.name());
+                types.add(target.expression().type());
+                typmods.add(target.expression().typmod());
+            }
+        }
+        return new RangeEntry.Subquery(query, 0, false, "ANY_subquery", columns, types, typmods);
+    }
+
+    /// The comparison with the subquery's columns as columns.
+    private static Expr compared(Expr test, int entry) {
+        return test instanceof Expr.Param p && p.isExecution() && p.number() < 0
+                ? new Expr.Var(entry, -p.number(), p.type(), p.typmod(), 0, 0)
+                : ExprTree.map(test, child -> compared(child, entry));
+    }
+}

@@ -1,0 +1,55 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Replaces columns of the query by places in the rows at hand. What was computed below is taken
+/// from there, not computed again.
+final class SlotResolver implements UnaryOperator<Expr> {
+
+    private final RowLayout left;
+    private final @Nullable RowLayout right;
+    private final @Nullable UnaryOperator<Expr> missing;
+
+    /// @param missing what stands for a column that is in neither row; null if there is no such
+    SlotResolver(RowLayout left, @Nullable RowLayout right, @Nullable UnaryOperator<Expr> missing) {
+        this.left = left;
+        this.right = right;
+        this.missing = missing;
+    }
+
+    @Override
+    public Expr apply(Expr expression) {
+        if (expression instanceof Expr.Const || expression instanceof Expr.Param) {
+            return expression;
+        }
+        int place = left.place(expression);
+        if (place >= 0) {
+            return new Expr.Slot(0, place, expression.type(), expression.typmod());
+        }
+        if (right != null) {
+            place = right.place(expression);
+            if (place >= 0) {
+                return new Expr.Slot(1, place, expression.type(), expression.typmod());
+            }
+        }
+        if (!(expression instanceof Expr.Var)) {
+            return ExprTree.map(expression, this);
+        }
+        if (missing == null) {
+            throw new IllegalStateException("a column is not there: " + expression);
+        }
+        return missing.apply(expression);
+    }
+
+    List<Expr> all(List<Expr> expressions) {
+        return ExprTree.map(expressions, this);
+    }
+
+    @Nullable Expr optional(@Nullable Expr expression) {
+        return expression == null ? null : apply(expression);
+    }
+}

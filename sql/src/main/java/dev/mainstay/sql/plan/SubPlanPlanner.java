@@ -1,0 +1,66 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.OperatorForm;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+
+/// Plans subqueries inside expressions: each runs whenever its value is asked for, unless the
+/// values handed to it are those of the last time.
+final class SubPlanPlanner {
+
+    private final QueryLevel level;
+    private final NameScope scope;
+
+    SubPlanPlanner(QueryLevel level, NameScope scope) {
+        this.level = level;
+        this.scope = scope;
+    }
+
+    Expr plan(Expr.SubLink link, ExpressionPreprocessor preparer) {
+        var test = preparer.optional(link.test());
+        boolean isNested =
+                link.kind() == Expr.SubLinkKind.ARRAY
+                        && link.query().targets.getFirst().expression().type() == link.type();
+        var inner = new QueryLevel(level.planning, level, link.query(), scope);
+        var step =
+                link.kind() == Expr.SubLinkKind.EXISTS
+                        ? new QueryPlanner(inner).planExistence()
+                        : Planner.plan(inner);
+        var arguments = inner.arguments();
+        level.isVolatile |= inner.isVolatile;
+        boolean isHashed =
+                inner.isIndependent() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
+        boolean isReadAgain = test != null && !isHashed;
+        return new Expr.SubPlan(
+                isNested ? Expr.SubLinkKind.NESTED_ARRAY : link.kind(),
+                test,
+                level.planning.add(
+                        isReadAgain ? RowLockPlanner.runOnce(inner, step.plan()) : step.plan()),
+                new ArrayList<>(arguments.keySet()),
+                new ArrayList<>(arguments.values()),
+                isHashed,
+                inner.isVolatile,
+                link.type(),
+                link.typmod());
+    }
+
+    /// Only equality, of the subquery's columns with values that do not depend on them.
+    private static boolean canHash(@Nullable Expr test) {
+        for (var part : Simplifier.conjuncts(test)) {
+            if (!(part instanceof Expr.OperatorCall call)
+                    || call.kind() != OperatorForm.PLAIN
+                    || OperatorFamilies.equalityFamily(call.operator()) == 0
+                    || !isColumn(call.arguments().getLast())
+                    || ExprTree.contains(call.arguments().getFirst(), SubPlanPlanner::isColumn)) {
+                return false;
+            }
+        }
+        return test != null;
+    }
+
+    private static boolean isColumn(Expr expression) {
+        return expression instanceof Expr.Param p && p.isExecution() && p.number() < 0;
+    }
+}

@@ -1,0 +1,87 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.type.Oids;
+import java.util.Map;
+import java.util.Set;
+
+/// What is known beforehand of the relations of `pg_catalog`: they are computed, and cheap only
+/// where a key says which rows are wanted.
+final class SystemTableEstimates {
+
+    private static final Map<String, Integer> ROWS =
+            Map.ofEntries(
+                    Map.entry("pg_attribute", 3000),
+                    Map.entry("pg_proc", 3200),
+                    Map.entry("pg_description", 5000),
+                    Map.entry("pg_depend", 2000),
+                    Map.entry("pg_type", 600),
+                    Map.entry("pg_operator", 800),
+                    Map.entry("pg_class", 400),
+                    Map.entry("pg_index", 150),
+                    Map.entry("pg_settings", 350),
+                    Map.entry("pg_constraint", 100),
+                    Map.entry("pg_collation", 20),
+                    Map.entry("pg_am", 7),
+                    Map.entry("pg_namespace", 5),
+                    Map.entry("pg_roles", 10),
+                    Map.entry("pg_authid", 10),
+                    Map.entry("pg_database", 3),
+                    Map.entry("pg_language", 4));
+
+    /// How many more there are for each relation that users have made.
+    private static final Map<String, Integer> ROWS_PER_RELATION =
+            Map.of(
+                    "pg_class", 3,
+                    "pg_attribute", 12,
+                    "pg_index", 2,
+                    "pg_constraint", 2,
+                    "pg_type", 2,
+                    "pg_attrdef", 1,
+                    "pg_depend", 5);
+
+    private static final int BUILT_IN_RELATIONS = 200;
+
+    private static final Set<String> KEYS =
+            Set.of(
+                    "oid",
+                    "attrelid",
+                    "indexrelid",
+                    "indrelid",
+                    "conrelid",
+                    "objoid",
+                    "adrelid",
+                    "seqrelid",
+                    "ev_class");
+
+    private SystemTableEstimates() {}
+
+    static boolean isComputed(Relation relation) {
+        return (relation.oid() < Oids.FIRST_OF_USERS && relation.storage() == 0)
+                || relation.kind() == RelationKind.SEQUENCE;
+    }
+
+    static double rows(PlanContext context, Relation relation) {
+        int relations = Math.max(0, context.catalog().relations().size() - BUILT_IN_RELATIONS);
+        return ROWS.getOrDefault(relation.name(), 50)
+                + (double) relations * ROWS_PER_RELATION.getOrDefault(relation.name(), 0);
+    }
+
+    /// Whether the rows of one value of this column are found without computing the others.
+    static boolean isPinnable(Relation relation, int attribute) {
+        if (attribute <= 0) {
+            return false;
+        }
+        var column = relation.column(attribute).name();
+        return relation.name().equals("pg_constraint")
+                ? column.equals("conrelid")
+                : KEYS.contains(column);
+    }
+
+    static boolean isKey(Relation relation, int attribute) {
+        return relation.oid() < Oids.FIRST_OF_USERS
+                && attribute > 0
+                && relation.column(attribute).name().equals("oid");
+    }
+}

@@ -1,0 +1,21 @@
+package dev.mainstay.sql.plan;
+
+/// Sets of a level's tables, one bit each.
+final class TableSets {
+
+    static final int MOST = 63;
+
+    private TableSets() {}
+
+    static boolean contains(long set, long part) {
+        return (part & ~set) == 0;
+    }
+
+    static boolean meet(long a, long b) {
+        return (a & b) != 0;
+    }
+
+    static boolean isSingle(long set) {
+        return set != 0 && (set & (set - 1)) == 0;
+    }
+}

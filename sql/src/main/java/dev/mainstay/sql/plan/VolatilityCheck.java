@@ -1,0 +1,35 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+
+/// Whether an expression may give another value each time within one statement.
+final class VolatilityCheck {
+
+    private VolatilityCheck() {}
+
+    static boolean isVolatile(Expr expression) {
+        return ExprTree.contains(expression, VolatilityCheck::isVolatileItself);
+    }
+
+    /// Of the node alone, without what is below it.
+    static boolean isVolatileItself(Expr expression) {
+        return switch (expression) {
+            case Expr.FunctionCall e -> e.isVolatile();
+            case Expr.OperatorCall e -> isVolatile(e.function());
+            case Expr.ScalarArrayCall e -> isVolatile(e.function());
+            case Expr.AggregateCall e -> isVolatile(e.function());
+            case Expr.WindowCall e -> isVolatile(e.function());
+            case Expr.NextValue _ -> true;
+            case Expr.SubPlan e -> e.isVolatile();
+            default -> false;
+        };
+    }
+
+    private static boolean isVolatile(int oid) {
+        var function = BuiltInProcedures.of(oid);
+        return function == null || function.volatility() == Volatility.VOLATILE;
+    }
+}

@@ -1,0 +1,120 @@
+package dev.mainstay.sql.plan;
+
+import dev.mainstay.sql.kind.FrameMode;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Window functions: one step for each window, with a sort below it where the rows do not come in
+/// its order already.
+final class WindowPlanner {
+
+    private final QueryLevel level;
+    private final Query query;
+    private final ExpressionPreprocessor preparer;
+    private final QueryPlanner planner;
+
+    WindowPlanner(
+            QueryLevel level, Query query, ExpressionPreprocessor preparer, QueryPlanner planner) {
+        this.level = level;
+        this.query = query;
+        this.preparer = preparer;
+        this.planner = planner;
+    }
+
+    PlanDraft plan(PlanDraft input, List<Expr> targets) {
+        var calls = new TreeMap<Integer, List<Expr.WindowCall>>();
+        targets.forEach(target -> collect(target, calls));
+        var order = new ArrayList<>(calls.keySet());
+        order.sort((a, b) -> compare(query.windows.get(a), query.windows.get(b)));
+        var step = input;
+        for (int window : order) {
+            step = window(step, query.windows.get(window), calls.getOrDefault(window, List.of()));
+        }
+        return step;
+    }
+
+    private static void collect(Expr expression, Map<Integer, List<Expr.WindowCall>> calls) {
+        if (expression instanceof Expr.WindowCall call) {
+            var list = calls.computeIfAbsent(call.window(), _ -> new ArrayList<>());
+            if (!list.contains(call)) {
+                list.add(call);
+            }
+        } else {
+            ExprTree.each(expression, child -> collect(child, calls));
+        }
+    }
+
+    /// Longer orders first: a window whose order begins another's needs no sort then.
+    private static int compare(Query.Window a, Query.Window b) {
+        var left = order(a);
+        var right = order(b);
+        for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
+            int difference = Integer.compare(right.get(i).group(), left.get(i).group());
+            if (difference != 0) {
+                return difference;
+            }
+        }
+        return Integer.compare(right.size(), left.size());
+    }
+
+    private static List<Query.GroupClause> order(Query.Window window) {
+        var order = new ArrayList<>(window.partitionBy());
+        order.addAll(window.orderBy());
+        return order;
+    }
+
+    private PlanDraft window(PlanDraft input, Query.Window window, List<Expr.WindowCall> calls) {
+        var costs = level.planning.costs;
+        var step = SortPlanner.sort(input, planner.keys(order(window)), null, costs);
+        var partition = planner.keys(window.partitionBy());
+        var order = frameOrder(window);
+        var needed = new ArrayList<Expr>();
+        partition.forEach(key -> needed.add(key.expression()));
+        order.forEach(key -> needed.add(key.expression()));
+        step = step.withColumns(needed, costs);
+        var resolver = step.resolver();
+        var resolved = new ArrayList<Expr.WindowCall>(calls.size());
+        for (var call : calls) {
+            resolved.add((Expr.WindowCall) ExprTree.map(call, resolver));
+        }
+        var plan =
+                new Plan.WindowAgg(
+                        step.plan(),
+                        ExprTree.keys(partition, resolver),
+                        ExprTree.keys(order, resolver),
+                        frame(window),
+                        resolved,
+                        costs.windowed(step.plan().cost(), calls.size()));
+        return new PlanDraft(plan, step.layout().with(calls), step.order());
+    }
+
+    /// Distances are measured from a key, so there must be one.
+    private List<Expr.SortKey> frameOrder(Query.Window window) {
+        boolean hasDistance = window.startOffset() != null || window.endOffset() != null;
+        return window.mode() == FrameMode.RANGE && hasDistance
+                ? planner.anyKeys(window.orderBy())
+                : planner.keys(window.orderBy());
+    }
+
+    private Query.Window frame(Query.Window window) {
+        return new Query.Window(
+                window.name(),
+                window.partitionBy(),
+                window.orderBy(),
+                window.mode(),
+                window.start(),
+                preparer.optional(window.startOffset()),
+                window.end(),
+                preparer.optional(window.endOffset()),
+                window.exclusion(),
+                window.hasFrame(),
+                window.base(),
+                window.isBetween());
+    }
+}

@@ -1,0 +1,197 @@
+package dev.mainstay.sql.plan.explain;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.Query;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What the columns of a step are called: a plan has only places, names come from the scans.
+final class ExplainColumns {
+
+    private final CatalogView catalog;
+    private final List<Plan> subPlans;
+    private final boolean isQualified;
+    private final Map<Integer, String> parameters = new HashMap<>();
+
+    /// @param isQualified with the tables' aliases
+    ExplainColumns(CatalogView catalog, List<Plan> subPlans, boolean isQualified) {
+        this.catalog = catalog;
+        this.subPlans = subPlans;
+        this.isQualified = isQualified;
+    }
+
+    /// Remembers what a parameter stands for.
+    void setParameter(int number, String value) {
+        parameters.put(number, value);
+    }
+
+    /// For the expressions of a step with these inputs.
+    ExplainExpressions over(Plan... inputs) {
+        return new ExplainExpressions(
+                catalog,
+                expression ->
+                        switch (expression) {
+                            case Expr.Slot slot ->
+                                    slot.input() < inputs.length
+                                            ? seen(inputs[slot.input()], slot.column())
+                                            : "column" + (slot.column() + 1);
+                            case Expr.Param param ->
+                                    parameters.getOrDefault(param.number(), "$" + param.number());
+                            default -> "?";
+                        });
+    }
+
+    /// For what is shown as a part of the step itself: HAVING speaks of `count(*)` as it is.
+    ExplainExpressions inside(Plan plan) {
+        return new ExplainExpressions(
+                catalog,
+                expression ->
+                        expression instanceof Expr.Slot slot
+                                ? column(plan, slot.column())
+                                : over(plan).of(expression));
+    }
+
+    /// A column as a step above speaks of it: what was computed stands in parentheses.
+    private String seen(Plan plan, int column) {
+        var text = column(plan, column);
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (!Character.isLetterOrDigit(c) && c != '_' && c != '.' && c != '"' && c != '*') {
+                return "(" + text + ")";
+            }
+        }
+        return text;
+    }
+
+    List<String> all(Plan plan) {
+        var names = new ArrayList<String>(plan.width());
+        for (int i = 0; i < plan.width(); i++) {
+            names.add(column(plan, i));
+        }
+        return names;
+    }
+
+    String column(Plan plan, int column) {
+        return switch (plan) {
+            case Plan.SeqScan p -> stored(p.table(), p.alias(), p.columns()[column]);
+            case Plan.IndexScan p -> stored(p.table(), p.alias(), p.columns()[column]);
+            case Plan.SystemScan p -> {
+                var relation = catalog.relation(p.relation());
+                yield relation == null
+                        ? "column" + (column + 1)
+                        : stored(relation, p.alias(), p.columns()[column]);
+            }
+            case Plan.FunctionScan p ->
+                    qualified(p.alias(), p.width() == 1 ? p.alias() : number(column));
+            case Plan.ValuesScan p -> qualified(quoted(p.alias()), number(column));
+            case Plan.CteScan p ->
+                    qualified(quoted(p.name()), last(subPlans.get(p.plan()), column));
+            case Plan.WorkTableScan p -> qualified(p.name(), number(column));
+            case Plan.Result p -> over().of(p.expressions().get(column));
+            case Plan.Project p -> over(p.input()).of(p.expressions().get(column));
+            case Plan.ProjectSet p -> over(p.input()).of(p.expressions().get(column));
+            case Plan.NestedLoop p -> joined(p.left(), p.right(), column);
+            case Plan.HashJoin p -> joined(p.left(), p.right(), column);
+            case Plan.Aggregate p -> aggregated(p, column);
+            case Plan.WindowAgg p -> {
+                int own = column - p.input().width();
+                yield own < 0 ? seen(p.input(), column) : over(p.input()).of(p.calls().get(own));
+            }
+            case Plan.Append p -> column(p.inputs().getFirst(), column);
+            case Plan.SetOp p -> column(p.left(), column);
+            case Plan.RecursiveUnion p -> column(p.first(), column);
+            case Plan.Modify p -> returned(p).of(p.returning().get(column));
+            default -> column(input(plan), column);
+        };
+    }
+
+    /// RETURNING sees the written row by attribute number.
+    ExplainExpressions returned(Plan.Modify modify) {
+        int[] all = new int[modify.table().columns().size()];
+        for (int i = 0; i < all.length; i++) {
+            all[i] = i + 1;
+        }
+        var written = new Plan.SeqScan(modify.table(), modify.alias(), all, null, modify.cost());
+        return over(written, modify.input());
+    }
+
+    /// The input of a step that changes no column.
+    static Plan input(Plan plan) {
+        return switch (plan) {
+            case Plan.Gate p -> p.input();
+            case Plan.Filter p -> p.input();
+            case Plan.Sort p -> p.input();
+            case Plan.Limit p -> p.input();
+            case Plan.Unique p -> p.input();
+            case Plan.Materialize p -> p.input();
+            case Plan.LockRows p -> p.input();
+            default -> throw new IllegalStateException("has no single input");
+        };
+    }
+
+    private String aggregated(Plan.Aggregate plan, int column) {
+        int own = column - plan.keys().size();
+        var text = over(plan.input());
+        if (own < 0) {
+            return text.of(plan.keys().get(column));
+        }
+        return own < plan.aggregates().size() ? text.of(plan.aggregates().get(own)) : "GROUPING()";
+    }
+
+    private String joined(Plan left, Plan right, int column) {
+        return column < left.width() ? seen(left, column) : seen(right, column - left.width());
+    }
+
+    /// The column's own name, if it is a plain one.
+    private String last(Plan plan, int column) {
+        var text = column(plan, column);
+        var name = text.substring(text.lastIndexOf('.') + 1);
+        return quoted(name).equals(name) && !name.isEmpty() ? name : number(column);
+    }
+
+    private static String number(int column) {
+        return "column" + (column + 1);
+    }
+
+    private String qualified(String alias, String column) {
+        return isQualified ? alias + "." + column : column;
+    }
+
+    private String stored(Relation table, String alias, int attribute) {
+        var name =
+                switch (attribute) {
+                    case 0 -> "*";
+                    case -1, Plan.ROW_KEY -> "ctid";
+                    case -6 -> "tableoid";
+                    default -> attribute > 0 ? quoted(table.column(attribute).name()) : "xmin";
+                };
+        return qualified(quoted(alias), name);
+    }
+
+    static String quoted(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            boolean isPlain = (c >= 'a' && c <= 'z') || c == '_' || (i > 0 && c >= '0' && c <= '9');
+            if (!isPlain) {
+                return '"' + name.replace("\"", "\"\"") + '"';
+            }
+        }
+        return name;
+    }
+
+    static String join(Query.JoinKind kind) {
+        return switch (kind) {
+            case INNER -> "Inner";
+            case LEFT -> "Left";
+            case RIGHT -> "Right";
+            case FULL -> "Full";
+            case SEMI, SEMI_WITH_PARTNER -> "Semi";
+            case ANTI -> "Anti";
+        };
+    }
+}

@@ -1,0 +1,56 @@
+package dev.mainstay.sql.plan.explain;
+
+import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.plan.tree.PlanTree;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.query.Query;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What EXPLAIN looks for inside a step.
+final class StepContents {
+
+    private StepContents() {}
+
+    /// How many tables and the like a plan reads or writes.
+    static int tables(Plan plan) {
+        var inputs = PlanTree.inputs(plan);
+        if (inputs.isEmpty()) {
+            return plan instanceof Plan.Result ? 0 : 1;
+        }
+        int tables =
+                plan instanceof Plan.Modify modify && modify.command() == Query.Command.INSERT
+                        ? 1
+                        : 0;
+        for (var input : inputs) {
+            tables += tables(input);
+        }
+        return tables;
+    }
+
+    /// The subqueries in a step's own expressions; what is only asked when rows changed meanwhile
+    /// is left out.
+    static List<Expr.SubPlan> subPlans(Plan plan) {
+        var found = new ArrayList<Expr.SubPlan>();
+        switch (plan) {
+            case Plan.LockRows _ -> {}
+            case Plan.Modify p -> {
+                p.values().forEach(value -> collect(value, found));
+                p.returning().forEach(value -> collect(value, found));
+                for (var step : p.steps()) {
+                    step.values().forEach(value -> collect(value, found));
+                }
+            }
+            default -> PlanTree.expressions(plan, value -> collect(value, found));
+        }
+        return found;
+    }
+
+    private static void collect(Expr expression, List<Expr.SubPlan> found) {
+        if (expression instanceof Expr.SubPlan plan) {
+            found.add(plan);
+        }
+        ExprTree.each(expression, child -> collect(child, found));
+    }
+}

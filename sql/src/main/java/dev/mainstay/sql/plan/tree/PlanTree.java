@@ -1,0 +1,151 @@
+package dev.mainstay.sql.plan.tree;
+
+import dev.mainstay.sql.query.Expr;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Walks plans, one level at a time.
+public final class PlanTree {
+
+    private PlanTree() {}
+
+    /// The steps from which a step gets its rows. Plans of subqueries and common table expressions
+    /// are not among them.
+    public static List<Plan> inputs(Plan plan) {
+        return switch (plan) {
+            case Plan.SeqScan _,
+                    Plan.IndexScan _,
+                    Plan.SystemScan _,
+                    Plan.FunctionScan _,
+                    Plan.ValuesScan _,
+                    Plan.CteScan _,
+                    Plan.WorkTableScan _,
+                    Plan.Result _ ->
+                    List.of();
+            case Plan.Project p -> List.of(p.input());
+            case Plan.ProjectSet p -> List.of(p.input());
+            case Plan.Gate p -> List.of(p.input());
+            case Plan.Filter p -> List.of(p.input());
+            case Plan.NestedLoop p -> List.of(p.left(), p.right());
+            case Plan.HashJoin p -> List.of(p.left(), p.right());
+            case Plan.Sort p -> List.of(p.input());
+            case Plan.Limit p -> List.of(p.input());
+            case Plan.Unique p -> List.of(p.input());
+            case Plan.Aggregate p -> List.of(p.input());
+            case Plan.WindowAgg p -> List.of(p.input());
+            case Plan.Append p -> p.inputs();
+            case Plan.SetOp p -> List.of(p.left(), p.right());
+            case Plan.RecursiveUnion p -> List.of(p.first(), p.next());
+            case Plan.Materialize p -> List.of(p.input());
+            case Plan.LockRows p -> List.of(p.input());
+            case Plan.Modify p -> List.of(p.input());
+        };
+    }
+
+    /// Shows the expressions of one step, without those of its inputs and of its table's rules.
+    public static void expressions(Plan plan, Consumer<Expr> to) {
+        switch (plan) {
+            case Plan.SeqScan p -> visit(p.filter(), to);
+            case Plan.IndexScan p -> index(p, to);
+            case Plan.SystemScan p -> {
+                p.pins().forEach(pin -> to.accept(pin.value()));
+                visit(p.filter(), to);
+            }
+            case Plan.FunctionScan p -> p.calls().forEach(to);
+            case Plan.ValuesScan p -> p.rows().forEach(row -> row.forEach(to));
+            case Plan.Result p -> {
+                p.expressions().forEach(to);
+                visit(p.condition(), to);
+            }
+            case Plan.Project p -> p.expressions().forEach(to);
+            case Plan.ProjectSet p -> p.expressions().forEach(to);
+            case Plan.Gate p -> to.accept(p.condition());
+            case Plan.Filter p -> to.accept(p.condition());
+            case Plan.Sort p -> {
+                keys(p.keys(), to);
+                visit(p.top(), to);
+            }
+            case Plan.Limit p -> {
+                visit(p.offset(), to);
+                visit(p.limit(), to);
+                keys(p.ties(), to);
+            }
+            case Plan.CteScan _,
+                    Plan.WorkTableScan _,
+                    Plan.Unique _,
+                    Plan.Append _,
+                    Plan.SetOp _,
+                    Plan.RecursiveUnion _,
+                    Plan.LockRows _,
+                    Plan.Materialize _ -> {}
+            case Plan.NestedLoop _,
+                    Plan.HashJoin _,
+                    Plan.Aggregate _,
+                    Plan.WindowAgg _,
+                    Plan.Modify _ ->
+                    ofLargeStep(plan, to);
+        }
+    }
+
+    private static void index(Plan.IndexScan scan, Consumer<Expr> to) {
+        scan.equal().forEach(to);
+        visit(scan.anyOf(), to);
+        for (var bound : new Plan.@Nullable Bound[] {scan.from(), scan.to()}) {
+            if (bound != null) {
+                to.accept(bound.value());
+            }
+        }
+        visit(scan.filter(), to);
+    }
+
+    private static void ofLargeStep(Plan plan, Consumer<Expr> to) {
+        switch (plan) {
+            case Plan.NestedLoop p -> {
+                p.parameters().forEach(parameter -> to.accept(parameter.value()));
+                visit(p.condition(), to);
+            }
+            case Plan.HashJoin p -> {
+                p.leftKeys().forEach(to);
+                p.rightKeys().forEach(to);
+                visit(p.condition(), to);
+            }
+            case Plan.Aggregate p -> {
+                p.keys().forEach(to);
+                p.aggregates().forEach(to);
+            }
+            case Plan.WindowAgg p -> {
+                keys(p.partitionBy(), to);
+                keys(p.orderBy(), to);
+                visit(p.frame().startOffset(), to);
+                visit(p.frame().endOffset(), to);
+                p.calls().forEach(to);
+            }
+            case Plan.Modify p -> modify(p, to);
+            default -> throw new AssertionError(plan);
+        }
+    }
+
+    private static void modify(Plan.Modify modify, Consumer<Expr> to) {
+        modify.values().forEach(to);
+        if (modify.conflict() != null) {
+            modify.conflict().values().forEach(to);
+            visit(modify.conflict().condition(), to);
+        }
+        modify.returning().forEach(to);
+        for (var step : modify.steps()) {
+            visit(step.condition(), to);
+            step.values().forEach(to);
+        }
+    }
+
+    private static void keys(List<Expr.SortKey> keys, Consumer<Expr> to) {
+        keys.forEach(key -> to.accept(key.expression()));
+    }
+
+    private static void visit(@Nullable Expr expression, Consumer<Expr> to) {
+        if (expression != null) {
+            to.accept(expression);
+        }
+    }
+}

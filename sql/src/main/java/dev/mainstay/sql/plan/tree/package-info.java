@@ -1,0 +1,6 @@
+/// The output of the planner and the input of the executor: a [Plan] is an immutable tree of steps.
+/// [PlanTree] walks it.
+@NullMarked
+package dev.mainstay.sql.plan.tree;
+
+import org.jspecify.annotations.NullMarked;

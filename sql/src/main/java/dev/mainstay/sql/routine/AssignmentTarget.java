@@ -1,0 +1,208 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.Expression.AIndirection;
+import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.ast.Expression.Indirection;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.type.NamedTypes;
+import dev.mainstay.sql.type.PgRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Where a value is put: a variable, a field of one, or a place further inside.
+final class AssignmentTarget {
+
+    private final String text;
+    private final VariableScope names;
+    private final VariableSlot slot;
+
+    /// A field of the variable's row, or null for the whole.
+    private final @Nullable String field;
+
+    /// What leads on from there.
+    private final List<Indirection> steps;
+
+    private AssignmentTarget(
+            String text,
+            VariableScope names,
+            VariableSlot slot,
+            @Nullable String field,
+            List<Indirection> steps) {
+        this.text = text;
+        this.names = names;
+        this.slot = slot;
+        this.field = field;
+        this.steps = steps;
+    }
+
+    static AssignmentTarget of(String text, VariableScope names) {
+        Expression written = Parser.parseExpression(text);
+        List<Indirection> steps = List.of();
+        if (written instanceof AIndirection(var inner, var behind)) {
+            written = inner;
+            steps = behind;
+        }
+        if (!(written instanceof ColumnRef reference)) {
+            if (written instanceof Expression.ParamRef parameter) {
+                var slot = names.slot("$" + parameter.number());
+                if (slot != null) {
+                    return new AssignmentTarget(text, names, slot, null, steps);
+                }
+            }
+            throw unknown(text, text);
+        }
+        var found = names.find(reference.fields());
+        if (found == null) {
+            throw unknown(reference.fields().getFirst(), text);
+        }
+        if (found.slot().isConstant()) {
+            throw new SqlException(
+                            SqlState.ERROR_IN_ASSIGNMENT,
+                            "variable \"" + found.slot().name() + "\" is declared CONSTANT")
+                    .placedAt(1, text);
+        }
+        var fields = reference.fields();
+        var rest = new ArrayList<Indirection>();
+        for (int i = found.length() + 1; i < fields.size(); i++) {
+            rest.add(new Indirection.Field(fields.get(i)));
+        }
+        rest.addAll(steps);
+        var field = fields.size() > found.length() ? fields.get(found.length()) : null;
+        return new AssignmentTarget(text, names, found.slot(), field, rest);
+    }
+
+    private static SqlException unknown(String name, String text) {
+        return new SqlException(SqlState.SYNTAX_ERROR, "\"" + name + "\" is not a known variable")
+                .placedAt(1, text);
+    }
+
+    static AssignmentTarget of(VariableSlot slot, VariableScope names) {
+        return new AssignmentTarget(slot.name(), names, slot, null, List.of());
+    }
+
+    VariableSlot slot() {
+        return slot;
+    }
+
+    /// Whether it is a place behind a subscript, or deep in a row.
+    boolean isInside() {
+        return !steps.isEmpty();
+    }
+
+    /// Whether it is a variable of one value.
+    boolean isPlain(Frame frame) {
+        return isWhole() && !takesRow(frame);
+    }
+
+    /// Whether it is a variable as a whole.
+    boolean isWhole() {
+        return field == null && steps.isEmpty();
+    }
+
+    /// Whether a whole row goes into it.
+    boolean takesRow(Frame frame) {
+        return isWhole() && (slot.isRecord() || RowTypes.of(frame.catalog(), slot.type()) != null);
+    }
+
+    /// @param type of the value
+    void set(Frame frame, @Nullable Object value, int type) {
+        if (!steps.isEmpty()) {
+            throw SqlException.unsupported("a place inside of a variable as the target of a query");
+        }
+        if (field != null) {
+            setField(frame, field, value, type);
+        } else if (!slot.isRecord()) {
+            frame.set(slot, value, type);
+        } else if (value == null || value instanceof PgRecord) {
+            frame.set(slot, value instanceof PgRecord row ? named(frame, row) : null);
+        } else {
+            throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH,
+                    "cannot assign non-composite value to a record variable");
+        }
+    }
+
+    /// The fields of a record have names, so that code can ask for them.
+    private static PgRecord named(Frame frame, PgRecord row) {
+        if (row.types() instanceof NamedTypes) {
+            return row;
+        }
+        var known = RowTypes.of(frame.catalog(), row.typeOid());
+        if (known != null && known.size() == row.types().size()) {
+            return new PgRecord(row.typeOid(), known, row.fields());
+        }
+        var fields = new ArrayList<String>();
+        for (int i = 1; i <= row.types().size(); i++) {
+            fields.add("f" + i);
+        }
+        return new PgRecord(row.typeOid(), NamedTypes.of(fields, row.types()), row.fields());
+    }
+
+    private void setField(Frame frame, String name, @Nullable Object value, int type) {
+        var row = row(frame);
+        int at = place(row, name);
+        @Nullable Object[] fields = row.fields().clone();
+        int wanted = row.types().get(at).oid();
+        int typmod = RowTypes.typmod(frame.catalog(), row, at);
+        fields[at] = frame.fit(value, type == 0 ? wanted : type, wanted, typmod);
+        var changed = new PgRecord(row.typeOid(), row.types(), fields);
+        frame.set(slot, frame.checkDomain(changed, slot.type()));
+    }
+
+    private int place(PgRecord row, String name) {
+        int at = row.names().indexOf(name);
+        if (at < 0) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_COLUMN,
+                    "record \"%s\" has no field \"%s\"".formatted(slot.name(), name));
+        }
+        return at;
+    }
+
+    private PgRecord row(Frame frame) {
+        var type = RowTypes.of(frame.catalog(), slot.type());
+        if (frame.get(slot) instanceof PgRecord row) {
+            return row.types() instanceof NamedTypes || type == null
+                    ? row
+                    : new PgRecord(row.typeOid(), type, row.fields());
+        }
+        if (type == null) {
+            throw RecordShapes.unassigned(slot);
+        }
+        return new PgRecord(
+                RowTypes.base(frame.catalog(), slot.type()),
+                type,
+                new @Nullable Object[type.size()]);
+    }
+
+    /// Puts the value of an expression into a place inside of the variable.
+    void store(Frame frame, RoutineExpression formula) {
+        var value = formula.plain();
+        if (value == null) {
+            throw SqlException.unsupported("a query's value in a place inside of a variable");
+        }
+        var seen = new RecordShapes(names, frame.values, false);
+        Expr container = new Expr.Param(slot.number(), false, slot.type(), slot.typmod(), 0);
+        if (field == null) {
+            frame.set(slot, stored(frame, seen, container, value));
+            return;
+        }
+        var row = row(frame);
+        int at = place(row, field);
+        int type = row.types().get(at).oid();
+        container = new Expr.Field(container, at + 1, type, -1, 0);
+        setField(frame, field, stored(frame, seen, container, value), type);
+    }
+
+    private @Nullable Object stored(
+            Frame frame, RecordShapes seen, Expr container, Expression value) {
+        var whole = frame.analyzer(seen).store(container, text, steps, value);
+        return frame.compile(whole).value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+    }
+}

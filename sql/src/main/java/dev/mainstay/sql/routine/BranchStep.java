@@ -1,0 +1,74 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.NamedTypes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// IF, and CASE: the steps of the first condition that holds.
+final class BranchStep extends RoutineStep {
+
+    /// The variable that holds what CASE compares; no name can be written like it.
+    static final String OPERAND = "case operand";
+
+    record Branch(RoutineExpression condition, RoutineStep steps) {}
+
+    /// What CASE compares, and the record that has it as its field `value`.
+    record Operand(VariableSlot slot, RoutineExpression formula) {
+
+        void run(Frame frame) {
+            var value = formula.value(frame);
+            var type = frame.type(formula.type());
+            frame.set(
+                    slot,
+                    RowTypes.record(
+                            NamedTypes.of(List.of("value"), List.of(type)),
+                            new @Nullable Object[] {value}));
+        }
+    }
+
+    private final String title;
+
+    private final @Nullable Operand operand;
+
+    private final List<Branch> branches;
+
+    /// Null where one of the conditions must hold.
+    private final @Nullable RoutineStep otherwise;
+
+    BranchStep(
+            String title,
+            @Nullable Operand operand,
+            List<Branch> branches,
+            @Nullable RoutineStep otherwise,
+            int line) {
+        super(line);
+        this.title = title;
+        this.operand = operand;
+        this.branches = branches;
+        this.otherwise = otherwise;
+    }
+
+    @Override
+    String title() {
+        return title;
+    }
+
+    @Override
+    ControlFlow run(Frame frame) {
+        if (operand != null) {
+            operand.run(frame);
+        }
+        for (var branch : branches) {
+            if (branch.condition.isTrue(frame)) {
+                return branch.steps.run(frame);
+            }
+        }
+        if (otherwise == null) {
+            throw new SqlException(SqlState.CASE_NOT_FOUND, "case not found")
+                    .withHint("CASE statement is missing ELSE part.");
+        }
+        return otherwise.run(frame);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.analyze.VariableResolver;
+import dev.mainstay.sql.ast.BlockStep.Conflict;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.type.NamedTypes;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgRecord;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Names with the values of the moment, for one analysis: it remembers on which fields of records
+/// that has relied.
+final class RecordShapes implements VariableResolver {
+
+    private final VariableScope names;
+    private final @Nullable Object[] values;
+    private final boolean givesWay;
+    private final Map<Integer, NamedTypes> used = new HashMap<>();
+
+    RecordShapes(VariableScope names, @Nullable Object[] values, boolean givesWay) {
+        this.names = names;
+        this.values = values;
+        this.givesWay = givesWay;
+    }
+
+    Map<Integer, NamedTypes> used() {
+        return used.isEmpty() ? Map.of() : used;
+    }
+
+    /// Whether records still have the fields on which an analysis relied.
+    static boolean hold(Map<Integer, NamedTypes> used, @Nullable Object[] values) {
+        for (var shape : used.entrySet()) {
+            if (!(values[shape.getKey() - 1] instanceof PgRecord row)
+                    || !shape.getValue().equals(row.types())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public @Nullable Variable find(List<String> wanted) {
+        var found = names.find(wanted);
+        if (found == null) {
+            return null;
+        }
+        if (found.slot().isRecord()
+                && wanted.size() > found.length()
+                && !(values[found.slot().number() - 1] instanceof PgRecord)) {
+            throw unassigned(found.slot());
+        }
+        boolean hasType =
+                found.slot().isRecord()
+                        && values[found.slot().number() - 1] instanceof PgRecord row
+                        && row.typeOid() != Oids.RECORD
+                        && fields(found.slot().number()) != null;
+        return hasType ? typed(found) : found.variable();
+    }
+
+    /// A row of a table is of its type, whatever holds it.
+    private Variable typed(VariableScope.Found found) {
+        int number = found.slot().number();
+        int type = values[number - 1] instanceof PgRecord row ? row.typeOid() : Oids.RECORD;
+        return new Variable(number, type, -1, found.length());
+    }
+
+    static SqlException unassigned(VariableSlot slot) {
+        return new SqlException(
+                        SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+                        "record \"" + slot.name() + "\" is not assigned yet")
+                .withDetail("The tuple structure of a not-yet-assigned record is indeterminate.");
+    }
+
+    @Override
+    public @Nullable NamedTypes fields(int number) {
+        if (values[number - 1] instanceof PgRecord row && row.types() instanceof NamedTypes types) {
+            used.put(number, types);
+            return types;
+        }
+        return null;
+    }
+
+    @Override
+    public Conflict conflict() {
+        return givesWay ? Conflict.COLUMN : names.conflict();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import org.jspecify.annotations.Nullable;
+
+/// RETURN, RETURN NEXT and RETURN QUERY.
+final class ReturnStep extends RoutineStep {
+
+    private final @Nullable RoutineExpression value;
+    private final @Nullable RoutineQuery query;
+    private final boolean isNext;
+    private final VariableSlot found;
+
+    /// @param isNext whether the function goes on behind it
+    ReturnStep(
+            @Nullable RoutineExpression value,
+            @Nullable RoutineQuery query,
+            boolean isNext,
+            VariableSlot found,
+            int line) {
+        super(line);
+        this.value = value;
+        this.query = query;
+        this.isNext = isNext;
+        this.found = found;
+    }
+
+    @Override
+    String title() {
+        return query != null ? "RETURN QUERY" : isNext ? "RETURN NEXT" : "RETURN";
+    }
+
+    @Override
+    ControlFlow run(Frame frame) {
+        var results = frame.results;
+        if (query != null) {
+            rows(frame, query);
+            return ControlFlow.NEXT;
+        }
+        if (isNext) {
+            results.add(value == null ? results.ofOutputs(frame) : fitted(frame, value));
+            return ControlFlow.NEXT;
+        }
+        if (value != null) {
+            var result = value.value(frame);
+            int type = value.type();
+            frame.at(0, " while casting return value to function's return type");
+            results.set(results.fitExactly(frame, result, type));
+        } else if (!results.isSet) {
+            results.set(results.ofOutputs(frame));
+        }
+        return ControlFlow.RETURN;
+    }
+
+    private static @Nullable Object fitted(Frame frame, RoutineExpression value) {
+        var given = value.value(frame);
+        return frame.results.fitExactly(frame, given, value.type());
+    }
+
+    private void rows(Frame frame, RoutineQuery query) {
+        var answer = query.run(frame, false);
+        long count = 0;
+        try (var rows = answer.rows()) {
+            var columns = answer.columns();
+            if (columns == null) {
+                throw new SqlException(
+                        SqlState.SYNTAX_ERROR,
+                        "cannot open INSERT query as cursor: it gives no rows");
+            }
+            frame.results.check(columns);
+            var types = RowTypes.of(columns);
+            for (var row = rows.next(); row != null; row = rows.next()) {
+                frame.results.add(frame.results.element(frame, types, row));
+                count++;
+            }
+        } catch (SqlException e) {
+            throw e.fields().where() == null && e.fields().query() == null ? query.explain(e) : e;
+        }
+        frame.rowCount = count;
+        frame.set(found, count > 0);
+    }
+}

@@ -1,0 +1,138 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.ast.PreparableStmt.DeleteStmt;
+import dev.mainstay.sql.ast.PreparableStmt.InsertStmt;
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.ast.PreparableStmt.UpdateStmt;
+import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.ast.SessionStmt;
+import dev.mainstay.sql.ast.SessionStmt.DeclareCursorStmt;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.routine.RoutineHost.Answer;
+import dev.mainstay.sql.routine.RoutineHost.Given;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The session's cursors, as code uses them: a variable holds the name of one.
+final class RoutineCursors {
+
+    private RoutineCursors() {}
+
+    /// A query that a cursor is declared with.
+    ///
+    /// @param parameters variables that its arguments go to
+    /// @param names that the query knows
+    record Bound(
+            List<VariableSlot> parameters,
+            String query,
+            VariableScope names,
+            @Nullable Boolean isScroll) {}
+
+    /// Opens a cursor for a query; the variable learns its name.
+    static void open(
+            Frame frame,
+            VariableSlot variable,
+            String query,
+            Given given,
+            @Nullable Boolean isScroll) {
+        var known = frame.get(variable) instanceof String given1 ? given1 : null;
+        var name = known == null ? "<unnamed portal " + frame.host.newNumber() + ">" : known;
+        var statements = Parser.parse(query);
+        if (statements.size() != 1
+                || !(statements.getFirst().stmt() instanceof SelectStmt select)) {
+            throw notOpened(statements);
+        }
+        if (frame.host.hasCursor(name)) {
+            throw new SqlException(
+                    SqlState.DUPLICATE_CURSOR, "cursor \"" + name + "\" already in use");
+        }
+        var declare =
+                new DeclareCursorStmt(
+                        name,
+                        false,
+                        Boolean.TRUE.equals(isScroll),
+                        Boolean.FALSE.equals(isScroll),
+                        false,
+                        false,
+                        false,
+                        select);
+        var raw = new RawStmt(declare, 0, query.length());
+        var own = new Given(given.types(), given.variables(), given.values().clone());
+        try {
+            finish(frame.host.run(new EmbeddedSql(query, raw), own, false));
+        } catch (SqlException e) {
+            throw ErrorContext.ofStatement(e, query);
+        }
+        frame.set(variable, name);
+    }
+
+    private static SqlException notOpened(List<RawStmt> statements) {
+        var command =
+                statements.size() != 1
+                        ? "multi-query"
+                        : switch (statements.getFirst().stmt()) {
+                            case InsertStmt insert when insert.returningList().isEmpty() ->
+                                    "INSERT";
+                            case UpdateStmt update when update.returningList().isEmpty() ->
+                                    "UPDATE";
+                            case DeleteStmt delete when delete.returningList().isEmpty() ->
+                                    "DELETE";
+                            default -> throw SqlException.unsupported("OPEN for such a query");
+                        };
+        return new SqlException(
+                SqlState.INVALID_CURSOR_DEFINITION,
+                statements.size() == 1
+                        ? "cannot open " + command + " query as cursor"
+                        : "cannot open multi-query plan as cursor");
+    }
+
+    private static void finish(Answer answer) {
+        try (var rows = answer.rows()) {
+            while (rows.next() != null) {}
+        }
+    }
+
+    static String name(Frame frame, VariableSlot variable) {
+        if (frame.get(variable) instanceof String name) {
+            if (!frame.host.hasCursor(name)) {
+                throw new SqlException(
+                        SqlState.INVALID_CURSOR_NAME, "cursor \"" + name + "\" does not exist");
+            }
+            return name;
+        }
+        throw new SqlException(
+                SqlState.NULL_VALUE_NOT_ALLOWED,
+                "cursor variable \"" + variable.name() + "\" is null");
+    }
+
+    static Answer fetch(
+            Frame frame, String cursor, SessionStmt.FetchDirection direction, long count) {
+        return run(frame, new SessionStmt.FetchStmt(direction, count, cursor, false));
+    }
+
+    static void close(Frame frame, String cursor) {
+        finish(run(frame, new SessionStmt.ClosePortalStmt(cursor)));
+    }
+
+    private static Answer run(Frame frame, SessionStmt statement) {
+        var command = new EmbeddedSql("", new RawStmt(statement, 0, 0));
+        var given = new Given(List.of(), null, new @Nullable Object[0]);
+        return frame.host.run(command, given, false);
+    }
+
+    /// Gives a declared query its arguments.
+    record Arguments(List<Assignment> assignments) {
+
+        void set(Frame frame) {
+            // All are computed before one is set: they may name the same variables.
+            var values = new ArrayList<@Nullable Object>();
+            assignments.forEach(one -> values.add(one.formula().value(frame)));
+            for (int i = 0; i < values.size(); i++) {
+                frame.set(assignments.get(i).target().slot(), values.get(i));
+            }
+        }
+    }
+}

@@ -1,0 +1,364 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.analyze.VariableResolver;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.function.RoutineCalls;
+import dev.mainstay.sql.function.TriggerCalls;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.type.Formats;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.Types;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the functions that users made, and DO. Belongs to one session.
+public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
+
+    private static final int KEPT = 500;
+    private static final int SITES_KEPT = 100;
+
+    /// Of a function that gives one value.
+    private static final StatementMemory UNUSED = new StatementMemory(0, Long.MAX_VALUE);
+
+    private final RoutineHost host;
+    private final Surroundings surroundings;
+
+    /// What was translated at `epoch`.
+    private final Map<Signature, Body> bodies = new HashMap<>();
+
+    private long epoch;
+
+    private int depth;
+
+    /// By the [CallSite] or [Trigger] that calls.
+    private final IdentityHashMap<Object, RoutineCallSite> sites = new IdentityHashMap<>();
+
+    /// What a call changes in the session while it lasts.
+    public interface Surroundings {
+
+        /// That the session's user may call a function.
+        void check(Routine routine);
+
+        /// Runs the code of a function, with its settings and in a view that fits it.
+        <T extends @Nullable Object> T within(Routine routine, Inner<T> code);
+
+        @FunctionalInterface
+        interface Inner<T extends @Nullable Object> {
+            T run();
+        }
+    }
+
+    /// Code that is ready to run.
+    sealed interface Body permits PlpgsqlBody, SqlBody {
+
+        void run(
+                RoutineHost host,
+                RoutineCallSite site,
+                RoutineResults results,
+                @Nullable Object[] arguments);
+    }
+
+    public RoutineExecutor(RoutineHost host, Surroundings surroundings) {
+        this.host = host;
+        this.surroundings = surroundings;
+    }
+
+    private CatalogView catalog() {
+        return host.env().catalog();
+    }
+
+    @Override
+    public @Nullable Object value(Procedure routine, CallSite call, @Nullable Object[] arguments) {
+        return run(routine, call, arguments).value();
+    }
+
+    @Override
+    public Iterator<@Nullable Object> rows(
+            Procedure routine, CallSite call, @Nullable Object[] arguments) {
+        return run(routine, call, arguments).values().iterator();
+    }
+
+    @Override
+    public @Nullable PgRecord call(
+            Relation table,
+            Trigger trigger,
+            TriggerEvent event,
+            @Nullable PgRecord before,
+            @Nullable PgRecord now,
+            @Nullable Changes changes) {
+        if (trigger.isForChanges()) {
+            return changed(trigger, event, before, now);
+        }
+        var site = site(trigger);
+        if (site == null) {
+            var routine = Objects.requireNonNull(catalog().routine(trigger.function()));
+            site = open(trigger, Signature.ofTrigger(routine, table, trigger));
+        }
+        var arguments =
+                TriggerVariables.values(catalog(), table, trigger, event, before, now, changes);
+        depth++;
+        try {
+            return (PgRecord) run(site, arguments).value();
+        } finally {
+            depth--;
+        }
+    }
+
+    /// Lets no row be written that stays as it is.
+    private @Nullable PgRecord changed(
+            Trigger trigger,
+            TriggerEvent event,
+            @Nullable PgRecord before,
+            @Nullable PgRecord now) {
+        String wrong = null;
+        if (event != TriggerEvent.UPDATE) {
+            wrong = "on update";
+        } else if (!trigger.isBefore()) {
+            wrong = "before update";
+        } else if (!trigger.isForEachRow()) {
+            wrong = "for each row";
+        }
+        if (wrong != null) {
+            throw new SqlException(
+                    SqlState.E_R_I_E_TRIGGER_PROTOCOL_VIOLATED,
+                    "suppress_redundant_updates_trigger: must be called " + wrong);
+        }
+        return before != null && now != null && isSame(before, now) ? null : now;
+    }
+
+    /// Equal values may still look different, as 2.0 and 2.00 do.
+    private boolean isSame(PgRecord before, PgRecord now) {
+        if (!before.equals(now)) {
+            return false;
+        }
+        var formats = host.env().formats();
+        for (int i = 0; i < now.fields().length; i++) {
+            var codec = now.types().get(i).codec();
+            var old = before.fields()[i];
+            var fresh = now.fields()[i];
+            if (old != null
+                    && fresh != null
+                    && !codec.format(old, formats).equals(codec.format(fresh, formats))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public int depth() {
+        return depth;
+    }
+
+    private RoutineResults run(Procedure procedure, CallSite call, @Nullable Object[] arguments) {
+        var site = site(call);
+        if (site == null) {
+            var routine = Objects.requireNonNull(catalog().routine(procedure.oid()));
+            if (routine.returnType() == Oids.TRIGGER) {
+                throw CompileErrors.placed(
+                        new SqlException(
+                                SqlState.FEATURE_NOT_SUPPORTED,
+                                "trigger functions can only be called as triggers"),
+                        "",
+                        routine.name(),
+                        0);
+            }
+            surroundings.check(routine);
+            site = open(call, Signature.of(routine, call));
+        }
+        return run(site, arguments);
+    }
+
+    /// What was made for a caller, if the catalog is still the same.
+    private @Nullable RoutineCallSite site(Object caller) {
+        var known = sites.get(caller);
+        return known == null || known.epoch != catalog().epoch() ? null : known;
+    }
+
+    private RoutineCallSite open(Object caller, Signature signature) {
+
+        if (sites.size() > SITES_KEPT) {
+            sites.values().forEach(RoutineCallSite::close);
+            sites.clear();
+        }
+        var site =
+                new RoutineCallSite(
+                        signature,
+                        signature.results(catalog(), UNUSED),
+                        body(signature),
+                        catalog().epoch());
+        sites.put(caller, site);
+        return site;
+    }
+
+    private RoutineResults run(RoutineCallSite site, @Nullable Object[] arguments) {
+        var routine = site.signature.routine();
+        return surroundings.within(
+                routine,
+                () -> {
+                    var memory = routine.returnsSet() ? memory() : UNUSED;
+                    var results = site.shape.fresh(memory);
+                    try {
+                        site.body.run(host, site, results, arguments);
+                    } catch (StackOverflowError e) {
+                        throw new SqlException(
+                                        SqlState.STATEMENT_TOO_COMPLEX,
+                                        "stack depth limit exceeded")
+                                .withHint("Is there a recursion without an end?");
+                    }
+                    return results;
+                });
+    }
+
+    private StatementMemory memory() {
+        return StatementMemory.of(String.valueOf(host.env().setting("work_mem")));
+    }
+
+    private Body body(Signature signature) {
+        if (epoch != catalog().epoch() || bodies.size() > KEPT) {
+            bodies.clear();
+            epoch = catalog().epoch();
+        }
+        var known = bodies.get(signature);
+        if (known == null) {
+            known = translate(signature);
+            bodies.put(signature, known);
+        }
+        return known;
+    }
+
+    private Body translate(Signature signature) {
+        return signature.routine().language().equals("sql")
+                ? SqlBody.of(signature, catalog())
+                : procedural(signature);
+    }
+
+    /// The parameters of a function in SQL, for an analysis of its body.
+    public static VariableResolver parameters(Routine routine, CatalogView catalog) {
+        var names = SqlBody.names(routine, routine.inputTypes(), new VariableAllocator(catalog));
+        return new RecordShapes(names, new @Nullable Object[routine.inputTypes().size()], true);
+    }
+
+    /// Throws what is wrong with a new function's code.
+    public static void check(Routine routine, CatalogView catalog, Formats formats) {
+        var types = routine.parameters().stream().map(Routine.Parameter::type).toList();
+        var signature = new Signature(routine, types, routine.returnType(), null, List.of());
+        if (routine.language().equals("sql")) {
+            try {
+                new SqlBodyCheck(signature, catalog, formats).run();
+            } catch (SqlException e) {
+                int position = e.fields().position();
+                throw position > 0 ? e.placedAt(position, routine.source()) : e;
+            }
+        } else {
+            procedural(signature, catalog);
+        }
+    }
+
+    private PlpgsqlBody procedural(Signature signature) {
+        return procedural(signature, catalog());
+    }
+
+    private static PlpgsqlBody procedural(Signature signature, CatalogView catalog) {
+        var routine = signature.routine();
+        var scopes = new VariableAllocator(catalog);
+        var names = new VariableScope(null, routine.name());
+        var parameters = new ArrayList<VariableSlot>();
+        var inputs = new ArrayList<VariableSlot>();
+        for (int i = 0; i < routine.parameters().size(); i++) {
+            var slot = scopes.slot(names, "$" + (i + 1), signature.types().get(i));
+            var name = routine.parameters().get(i).name();
+            if (!name.isEmpty()) {
+                slot = new VariableSlot(slot.number(), name, slot.type());
+                names.add(name, slot);
+            }
+            parameters.add(slot);
+        }
+        if (signature.result() == Oids.TRIGGER) {
+            inputs.addAll(TriggerVariables.add(scopes, names, signature));
+        }
+        var outputs = signature.outputs().stream().map(parameters::get).toList();
+        for (int i = 0; i < parameters.size(); i++) {
+            if (routine.parameters().get(i).isInput()) {
+                inputs.add(parameters.get(i));
+            }
+        }
+        var shape = signature.results(catalog, new StatementMemory(0, 0));
+        var code =
+                code(
+                        routine.source(),
+                        routine.name(),
+                        signature.name(catalog),
+                        names,
+                        scopes,
+                        new Outside(
+                                signature.types().subList(0, routine.parameters().size()),
+                                outputs,
+                                shape));
+        return new PlpgsqlBody(code, inputs);
+    }
+
+    /// What a piece of code has around it.
+    private record Outside(List<Integer> types, List<VariableSlot> outputs, RoutineResults shape) {}
+
+    /// @param title by which errors call it, with its parameters
+    private static CompiledRoutine code(
+            String source,
+            String name,
+            String title,
+            VariableScope names,
+            VariableAllocator scopes,
+            Outside outside) {
+        var found = scopes.slot(names, "found", Oids.BOOL);
+        var translator =
+                new PlpgsqlTranslator(scopes, found, outside.shape, !outside.outputs.isEmpty());
+        RoutineStep body;
+        try {
+            var block = Parser.parseBlock(source);
+            names.setConflict(block.conflict());
+            body = translator.step(block, names);
+        } catch (SqlException e) {
+            throw CompileErrors.placed(e, source, name, translator.failed());
+        }
+        return new CompiledRoutine(
+                title,
+                body,
+                found,
+                outside.types,
+                outside.outputs,
+                scopes.slots(),
+                scopes.formulas());
+    }
+
+    /// DO.
+    public void run(String text) {
+        var results = new RoutineResults(false, Types.get(Oids.VOID), null, memory());
+        var code =
+                code(
+                        text,
+                        "inline_code_block",
+                        "inline_code_block",
+                        new VariableScope(null, null),
+                        new VariableAllocator(catalog()),
+                        new Outside(List.of(), List.of(), results));
+        try (var frame = new Frame(host, code, results)) {
+            new PlpgsqlBody(code, List.of()).run(frame, new @Nullable Object[0]);
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.ast.Expression;
+import dev.mainstay.sql.ast.Expression.ColumnRef;
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.expression.ConstantFolding;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.query.ExprTree;
+import dev.mainstay.sql.type.NamedTypes;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// An expression in code. Most are computed by themselves; one that reads tables runs as a query.
+final class RoutineExpression {
+
+    private static final String SELECT = "SELECT ";
+
+    private final String text;
+    private final VariableScope names;
+    private final int number;
+
+    /// To which the value is fitted; 0 for none.
+    private final int wanted;
+
+    private final int typmod;
+    private final RawStmt query;
+    private final @Nullable Expression plain;
+
+    private @Nullable Expr expression;
+    private Map<Integer, NamedTypes> shapes = Map.of();
+    private @Nullable EmbeddedSql command;
+    private int type;
+
+    /// @param number among the formulas of its code
+    RoutineExpression(String text, VariableScope names, int number, int wanted, int typmod) {
+        this.text = text;
+        this.names = names;
+        this.number = number;
+        this.wanted = wanted;
+        this.typmod = typmod;
+        query = parse(text);
+        plain = plain(query);
+    }
+
+    /// The expression that a whole SELECT is; null if it is more.
+    static @Nullable RoutineExpression of(
+            RawStmt query, String text, VariableScope names, int wanted) {
+        var formula = new RoutineExpression(query, text, names, wanted);
+        return formula.plain == null ? null : formula;
+    }
+
+    private RoutineExpression(RawStmt query, String text, VariableScope names, int wanted) {
+        this.text = text;
+        this.names = names;
+        this.number = 0;
+        this.wanted = wanted;
+        this.typmod = -1;
+        this.query = query;
+        this.plain = plain(query);
+    }
+
+    /// Whether it is computed without a query.
+    boolean isComputed(Frame frame) {
+        if (command == null && expression == null) {
+            analyze(frame);
+        }
+        return command == null;
+    }
+
+    private static RawStmt parse(String text) {
+        try {
+            var statements = Parser.parse(SELECT + text);
+            if (statements.size() == 1) {
+                return statements.getFirst();
+            }
+            throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at end of input");
+        } catch (SqlException e) {
+            throw placed(e, text);
+        }
+    }
+
+    private static SqlException placed(SqlException error, String text) {
+        int position = error.fields().position();
+        return position == 0 || error.fields().query() != null
+                ? error
+                : error.withoutPosition()
+                        .at(Math.max(1, position - SELECT.length()))
+                        .withQuery(text);
+    }
+
+    /// What is computed, if it is nothing but an expression.
+    private static @Nullable Expression plain(RawStmt query) {
+        if (!(query.stmt() instanceof SelectStmt select) || select.targetList().size() != 1) {
+            return null;
+        }
+        var value = select.targetList().getFirst().val();
+        boolean isPlain =
+                select.fromClause().isEmpty()
+                        && select.whereClause() == null
+                        && select.groupClause().isEmpty()
+                        && select.havingClause() == null
+                        && select.windowClause().isEmpty()
+                        && select.valuesLists().isEmpty()
+                        && select.sortClause().isEmpty()
+                        && select.distinctClause() == null
+                        && select.limitCount() == null
+                        && select.limitOffset() == null
+                        && select.lockingClause().isEmpty()
+                        && select.withClause() == null
+                        && select.into() == null
+                        && select.larg() == null
+                        && !(value instanceof ColumnRef reference && reference.star());
+        return isPlain ? value : null;
+    }
+
+    String text() {
+        return text;
+    }
+
+    @Nullable Expression plain() {
+        return plain;
+    }
+
+    /// The type of the last value.
+    int type() {
+        return type;
+    }
+
+    boolean isTrue(Frame frame) {
+        return value(frame) instanceof Boolean truth && truth;
+    }
+
+    @Nullable Object value(Frame frame) {
+        var evaluator = frame.evaluators[number];
+        if (evaluator == null || !RecordShapes.hold(shapes, frame.values)) {
+            evaluator = compile(frame);
+            frame.evaluators[number] = evaluator;
+        }
+        return evaluator.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+    }
+
+    private Evaluator compile(Frame frame) {
+        if (command == null && (expression == null || !RecordShapes.hold(shapes, frame.values))) {
+            analyze(frame);
+        }
+        var known = expression == null ? null : folded(expression, frame);
+        if (known == null) {
+            return (_, _) -> ask(frame);
+        }
+        var evaluator = frame.compile(known);
+        if (!callsReader(known, frame.catalog())) {
+            return evaluator;
+        }
+        return (left, right) -> {
+            frame.host.look();
+            return evaluator.value(left, right);
+        };
+    }
+
+    /// A constant is computed ahead, as PostgreSQL does: what fails then is another place.
+    private Expr folded(Expr known, Frame frame) {
+        if (known instanceof Expr.Const || known instanceof Expr.Param) {
+            return known;
+        }
+        try {
+            var value = ConstantFolding.fold(known, frame.execution());
+            return value == null ? known : value;
+        } catch (SqlException e) {
+            throw explained(e);
+        }
+    }
+
+    private SqlException explained(SqlException error) {
+        return ErrorContext.within(placed(error, text), "SQL expression \"" + text + "\"");
+    }
+
+    /// Whether it calls a function that sees what its caller does: one in code that is STABLE.
+    private static boolean callsReader(Expr expression, CatalogView catalog) {
+        return ExprTree.contains(
+                expression,
+                part ->
+                        part instanceof Expr.FunctionCall call
+                                && BuiltInProcedures.of(call.function()) == null
+                                && ProcedureCatalog.get(catalog, call.function()).volatility()
+                                        != Volatility.VOLATILE);
+    }
+
+    private void analyze(Frame frame) {
+        if (plain != null) {
+            var seen = new RecordShapes(names, frame.values, false);
+            try {
+                expression = frame.analyzer(seen).analyzeCode(plain, wanted, typmod);
+            } catch (SqlException e) {
+                throw explained(e);
+            }
+            shapes = seen.used();
+        }
+        if (expression == null) {
+            command = new EmbeddedSql(SELECT + text, query);
+            type = wanted;
+        } else {
+            type = expression.type();
+        }
+    }
+
+    /// The single value of a query.
+    private @Nullable Object ask(Frame frame) {
+        if (command == null) {
+            throw new AssertionError(text);
+        }
+        try {
+            var given =
+                    new RoutineHost.Given(
+                            frame.code.parameterTypes(),
+                            new RecordShapes(names, frame.values, false),
+                            frame.values);
+            frame.ask(text);
+            var answer = frame.host.run(command, given, false);
+            try (var rows = answer.rows()) {
+                var columns = answer.columns();
+                if (columns == null || columns.size() != 1) {
+                    throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "query \"%s\" returned %d columns"
+                                    .formatted(text, columns == null ? 0 : columns.size()));
+                }
+                var row = rows.next();
+                @Nullable Object value = row == null ? null : row[0];
+                if (row != null && rows.next() != null) {
+                    throw new SqlException(
+                            SqlState.CARDINALITY_VIOLATION,
+                            "query \"" + text + "\" returned more than one row");
+                }
+                int actual = columns.getFirst().type().oid();
+                type = wanted == 0 ? actual : wanted;
+                return wanted == 0 ? value : frame.fit(value, actual, wanted, typmod);
+            }
+        } catch (SqlException e) {
+            throw explained(e);
+        }
+    }
+}

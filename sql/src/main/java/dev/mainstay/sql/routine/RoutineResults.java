@@ -1,0 +1,199 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.StatementMemory;
+import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.NamedTypes;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.TypeNames;
+import dev.mainstay.sql.type.ValueSize;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// What a function gives back: a value, or with `isSet` a list of them.
+final class RoutineResults {
+
+    final boolean isSet;
+    final int type;
+    private final PgType plain;
+
+    /// The fields of the rows it gives; null if it gives plain values, or rows of any kind.
+    private final @Nullable NamedTypes row;
+
+    private final StatementMemory memory;
+    private final List<@Nullable Object> values = new ArrayList<>();
+    private @Nullable Object value;
+
+    RoutineResults(boolean isSet, PgType plain, @Nullable NamedTypes row, StatementMemory memory) {
+        this.isSet = isSet;
+        this.plain = plain;
+        this.type = plain.oid();
+        this.row = row;
+        this.memory = memory;
+    }
+
+    /// One of the same kind, for another call.
+    RoutineResults fresh(StatementMemory others) {
+        return new RoutineResults(isSet, plain, row, others);
+    }
+
+    @Nullable NamedTypes row() {
+        return row;
+    }
+
+    boolean isVoid() {
+        return type == Oids.VOID;
+    }
+
+    /// Whether RETURN without a value is enough.
+    boolean mayBeEmpty() {
+        return isVoid() || type == Oids.EVENT_TRIGGER;
+    }
+
+    boolean isRow() {
+        return row != null || type == Oids.RECORD || type == Oids.TRIGGER;
+    }
+
+    void set(@Nullable Object result) {
+        value = result;
+    }
+
+    @Nullable Object value() {
+        return value;
+    }
+
+    List<@Nullable Object> values() {
+        return values;
+    }
+
+    void add(@Nullable Object next) {
+        memory.reserve(ValueSize.of(next) + Long.BYTES);
+        values.add(next);
+    }
+
+    /// What RETURN gives as the function's result: rows must have its types already.
+    @Nullable Object fitExactly(Frame frame, @Nullable Object result, int from) {
+        if (result instanceof PgRecord record
+                && row != null
+                && (record.typeOid() != type || type == Oids.RECORD)) {
+            checkFields(record.types(), row);
+        }
+        return fit(frame, result, from);
+    }
+
+    private static void checkFields(List<PgType> given, List<PgType> wanted) {
+        int next = 0;
+        int place = 0;
+        for (var type : wanted) {
+            if (type.oid() == Oids.VOID) {
+                continue;
+            }
+            place++;
+            while (next < given.size() && given.get(next).oid() == Oids.VOID) {
+                next++;
+            }
+            if (next < given.size() && given.get(next++).oid() != type.oid()) {
+                throw mismatch(
+                        "returned record type does not match expected record type",
+                        "Returned type %s does not match expected type %s in column %d."
+                                .formatted(
+                                        TypeNames.format(given.get(next - 1)),
+                                        TypeNames.format(type),
+                                        place));
+            }
+        }
+    }
+
+    /// A value of another type as the function's result.
+    @Nullable Object fit(Frame frame, @Nullable Object result, int from) {
+        if (result == null) {
+            return plain.kind() == TypeKind.DOMAIN ? frame.checkDomain(null, type) : null;
+        }
+        if (!isRow()) {
+            return frame.fit(result, from, type, -1);
+        }
+        if (!(result instanceof PgRecord record)) {
+            throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH,
+                    "cannot return non-composite value from function returning composite type");
+        }
+        if (row == null || (record.typeOid() == type && type != Oids.RECORD)) {
+            return record;
+        }
+        int given = RowTypes.count(record.types());
+        if (given != RowTypes.count(row)) {
+            throw mismatch(
+                    "returned record type does not match expected record type",
+                    "Number of returned columns (%d) does not match expected column count (%d)."
+                            .formatted(given, RowTypes.count(row)));
+        }
+        return frame.fitRow(record, row, type);
+    }
+
+    /// That a query has the columns of the function's rows.
+    void check(List<RowColumn> columns) {
+        if (row == null && type == Oids.RECORD) {
+            return;
+        }
+        var wanted = new ArrayList<PgType>();
+        if (row == null) {
+            wanted.add(plain);
+        } else {
+            row.stream().filter(field -> field.oid() != Oids.VOID).forEach(wanted::add);
+        }
+        if (columns.size() != wanted.size()) {
+            throw mismatch(
+                    "structure of query does not match function result type",
+                    "Number of returned columns (%d) does not match expected column count (%d)."
+                            .formatted(columns.size(), wanted.size()));
+        }
+        for (int i = 0; i < wanted.size(); i++) {
+            var given = columns.get(i).type();
+            if (given.oid() != base(wanted.get(i))) {
+                throw mismatch(
+                        "structure of query does not match function result type",
+                        "Returned type %s does not match expected type %s in column %d."
+                                .formatted(
+                                        TypeNames.format(given),
+                                        TypeNames.format(wanted.get(i)),
+                                        i + 1));
+            }
+        }
+    }
+
+    /// Columns are told without the domains that they have.
+    private static int base(PgType type) {
+        return type.kind() == TypeKind.DOMAIN ? type.base() : type.oid();
+    }
+
+    private static SqlException mismatch(String message, String detail) {
+        return new SqlException(SqlState.DATATYPE_MISMATCH, message).withDetail(detail);
+    }
+
+    /// A row of a query as an element of the set.
+    ///
+    /// @param columns of the query, which have passed [#check]
+    @Nullable Object element(Frame frame, NamedTypes columns, @Nullable Object[] fields) {
+        return isRow()
+                ? fit(frame, RowTypes.record(columns, fields.clone()), Oids.RECORD)
+                : fit(frame, fields[0], columns.getFirst().oid());
+    }
+
+    /// The values of OUT parameters as a result.
+    @Nullable Object ofOutputs(Frame frame) {
+        var outputs = frame.code.outputs();
+        if (outputs.size() == 1 && row == null) {
+            return frame.get(outputs.getFirst());
+        }
+        @Nullable Object[] fields = new @Nullable Object[outputs.size()];
+        for (int i = 0; i < fields.length; i++) {
+            fields[i] = frame.get(outputs.get(i));
+        }
+        return row == null ? null : new PgRecord(type, row, fields);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.routine.RoutineHost.Answer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// SQL as a step, PERFORM and EXECUTE.
+final class SqlStep extends RoutineStep {
+
+    private final String title;
+    private final RoutineQuery query;
+    private final @Nullable IntoTargets into;
+
+    /// Whether rows that nobody asked for are left out, and not an error.
+    private final boolean isLenient;
+
+    private final VariableSlot found;
+
+    SqlStep(
+            String title,
+            RoutineQuery query,
+            @Nullable IntoTargets into,
+            boolean isLenient,
+            VariableSlot found,
+            int line) {
+        super(line);
+        this.title = title;
+        this.query = query;
+        this.into = into;
+        this.isLenient = isLenient;
+        this.found = found;
+    }
+
+    @Override
+    String title() {
+        return title;
+    }
+
+    @Override
+    ControlFlow run(Frame frame) {
+        var answer = query.run(frame, false);
+        try (var rows = answer.rows()) {
+            var columns = answer.columns();
+            if (into != null) {
+                if (columns == null) {
+                    throw new SqlException(
+                            SqlState.SYNTAX_ERROR,
+                            "INTO used with a command that cannot return data");
+                }
+                take(frame, into, columns, answer);
+                return ControlFlow.NEXT;
+            }
+            long count = 0;
+            while (next(answer) != null) {
+                count++;
+            }
+            if (columns != null && !isLenient) {
+                throw new SqlException(
+                                SqlState.SYNTAX_ERROR, "query has no destination for result data")
+                        .withHint(
+                                "If you want to discard the results of a SELECT, use PERFORM"
+                                        + " instead.");
+            }
+            frame.rowCount = count;
+            if (answer.isCounted() && !title.equals("EXECUTE")) {
+                frame.set(found, count > 0);
+            }
+            assert rows != null;
+        }
+        return ControlFlow.NEXT;
+    }
+
+    private @Nullable Object @Nullable [] next(Answer answer) {
+        try {
+            return answer.rows().next();
+        } catch (SqlException e) {
+            throw query.explain(e);
+        }
+    }
+
+    private void take(Frame frame, IntoTargets into, List<RowColumn> columns, Answer answer) {
+        @Nullable Object @Nullable [] row = next(answer);
+        @Nullable Object @Nullable [] first = row == null ? null : row.clone();
+        long count = row == null ? 0 : 1;
+        boolean isDynamic = title.equals("EXECUTE");
+        boolean isSingle = into.isStrict() || (answer.isChange() && !isDynamic);
+        if (row != null && isSingle && next(answer) != null) {
+            var error =
+                    new SqlException(SqlState.TOO_MANY_ROWS, "query returned more than one row");
+            throw isDynamic
+                    ? error
+                    : error.withHint("Make sure the query returns a single row, or use LIMIT 1.");
+        }
+        if (row == null && into.isStrict()) {
+            throw new SqlException(SqlState.NO_DATA_FOUND, "query returned no rows");
+        }
+        // EXECUTE runs its query to the end, whereas SELECT INTO stops at the first row.
+        while (isDynamic && next(answer) != null) {
+            count++;
+        }
+        into.set(frame, columns, first);
+        frame.rowCount = count;
+        if (!isDynamic) {
+            frame.set(found, count > 0);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.analyze.TypeResolver;
+import dev.mainstay.sql.ast.TypeName;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.Oids;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Gives variables and formulas of one piece of code their numbers, and finds the variables' types.
+final class VariableAllocator {
+
+    private final CatalogView catalog;
+    private int slots;
+    private int formulas;
+
+    VariableAllocator(CatalogView catalog) {
+        this.catalog = catalog;
+    }
+
+    int slots() {
+        return slots;
+    }
+
+    int formulas() {
+        return formulas;
+    }
+
+    VariableSlot slot(VariableScope names, String name, int type) {
+        return slot(names, name, type, -1, false, false);
+    }
+
+    VariableSlot slot(
+            VariableScope names,
+            String name,
+            int type,
+            int typmod,
+            boolean isConstant,
+            boolean isNotNull) {
+        var slot = new VariableSlot(++slots, name, type, typmod, isConstant, isNotNull);
+        names.add(name, slot);
+        return slot;
+    }
+
+    RoutineExpression formula(String text, VariableScope names) {
+        return new RoutineExpression(text, names, formulas++, 0, -1);
+    }
+
+    RoutineExpression formula(String text, VariableScope names, int type) {
+        return new RoutineExpression(text, names, formulas++, type, -1);
+    }
+
+    /// A formula whose value fits a target, if that is a variable of one value.
+    Assignment assignment(AssignmentTarget target, String text, VariableScope names) {
+        var slot = target.slot();
+        boolean isFitted =
+                target.isWhole() && !slot.isRecord() && RowTypes.of(catalog, slot.type()) == null;
+        var formula =
+                isFitted
+                        ? new RoutineExpression(text, names, formulas++, slot.type(), slot.typmod())
+                        : formula(text, names);
+        return new Assignment(target, formula);
+    }
+
+    TypeResolver.Resolved type(TypeName written, VariableScope names) {
+        if (!written.pctType()) {
+            return TypeResolver.resolve(written, catalog);
+        }
+        var found = type(written.names(), names);
+        if (written.arrayBounds().isEmpty()) {
+            return found;
+        }
+        var type = catalog.type(found.type());
+        return new TypeResolver.Resolved(type == null ? 0 : type.array(), found.typmod());
+    }
+
+    /// `variable%TYPE` or `table.column%TYPE`.
+    private TypeResolver.Resolved type(List<String> of, VariableScope names) {
+        var variable = names.find(of);
+        if (variable != null && variable.length() == of.size()) {
+            var slot = variable.slot();
+            return new TypeResolver.Resolved(slot.type(), slot.typmod());
+        }
+        return ofColumn(of);
+    }
+
+    private TypeResolver.Resolved ofColumn(List<String> names) {
+        if (names.size() < 2) {
+            throw new SqlException(
+                    SqlState.SYNTAX_ERROR, "variable \"" + names.getFirst() + "\" does not exist");
+        }
+        var table = names.get(names.size() - 2);
+        var relation = find(names.size() > 2 ? names.get(names.size() - 3) : null, table);
+        if (relation == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_TABLE, "relation \"" + table + "\" does not exist");
+        }
+        var column = relation.column(names.getLast());
+        if (column == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_COLUMN,
+                    "column \"%s\" of relation \"%s\" does not exist"
+                            .formatted(names.getLast(), table));
+        }
+        return new TypeResolver.Resolved(column.type(), column.typmod());
+    }
+
+    private @Nullable Relation find(@Nullable String schema, String table) {
+        var namespace = schema == null ? null : catalog.namespace(schema);
+        if (schema != null) {
+            return namespace == null ? null : catalog.relation(namespace.oid(), table);
+        }
+        for (int searched : catalog.searchPath()) {
+            var found = catalog.relation(searched, table);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /// Whether a domain says something about NULL.
+    boolean isDomain(int type) {
+        var known = type == Oids.RECORD ? null : catalog.type(type);
+        return known != null && known.kind() == TypeKind.DOMAIN;
+    }
+}

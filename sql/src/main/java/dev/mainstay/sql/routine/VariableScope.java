@@ -1,0 +1,115 @@
+package dev.mainstay.sql.routine;
+
+import dev.mainstay.sql.analyze.VariableResolver.Variable;
+import dev.mainstay.sql.ast.BlockStep.Conflict;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The variables that a piece of code can name: those of its block, and of the blocks around it.
+final class VariableScope {
+
+    private final @Nullable VariableScope outer;
+    private final @Nullable String label;
+    private final boolean isLoop;
+    private final Map<String, VariableSlot> slots = new HashMap<>();
+    private Conflict conflict = Conflict.ERROR;
+
+    /// @param label under which its variables can be named too
+    VariableScope(@Nullable VariableScope outer, @Nullable String label) {
+        this(outer, label, false);
+    }
+
+    private VariableScope(@Nullable VariableScope outer, @Nullable String label, boolean isLoop) {
+        this.outer = outer;
+        this.label = label;
+        this.isLoop = isLoop;
+    }
+
+    /// Those of a loop's steps.
+    static VariableScope ofLoop(VariableScope outer, @Nullable String label) {
+        return new VariableScope(outer, label, true);
+    }
+
+    boolean isInLoop() {
+        return isLoop || (outer != null && outer.isInLoop());
+    }
+
+    /// These names as they are now, without those that come later.
+    VariableScope copy() {
+        var copy = new VariableScope(outer, label, isLoop);
+        copy.slots.putAll(slots);
+        copy.conflict = conflict;
+        return copy;
+    }
+
+    /// Of the whole code.
+    void setConflict(Conflict conflict) {
+        this.conflict = conflict;
+    }
+
+    Conflict conflict() {
+        return outer == null ? conflict : outer.conflict();
+    }
+
+    void add(String name, VariableSlot slot) {
+        slots.put(name, slot);
+    }
+
+    boolean has(String name) {
+        return slots.containsKey(name);
+    }
+
+    @Nullable VariableSlot slot(String name) {
+        for (VariableScope at = this; at != null; at = at.outer) {
+            var found = at.slots.get(name);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /// The variable that the first names mean, and how many they are.
+    record Found(VariableSlot slot, int length) {
+
+        Variable variable() {
+            return new Variable(slot.number(), slot.type(), slot.typmod(), length);
+        }
+    }
+
+    @Nullable Found find(List<String> names) {
+        for (VariableScope at = this; at != null; at = at.outer) {
+            var found = at.slots.get(names.getFirst());
+            if (found != null) {
+                return new Found(found, 1);
+            }
+            if (names.size() > 1 && names.getFirst().equals(at.label)) {
+                var labelled = at.slots.get(names.get(1));
+                if (labelled != null) {
+                    return new Found(labelled, 2);
+                }
+            }
+        }
+        return null;
+    }
+
+    /// Whether a label is that of a loop.
+    boolean isLoop(String wanted) {
+        VariableScope at = this;
+        while (at != null && !wanted.equals(at.label)) {
+            at = at.outer;
+        }
+        return at != null && at.isLoop;
+    }
+
+    boolean hasLabel(String wanted) {
+        for (VariableScope at = this; at != null; at = at.outer) {
+            if (wanted.equals(at.label)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.mainstay.sql.sequence;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.statemachine.mvcc.ByteSink;
+import dev.mainstay.statemachine.mvcc.ByteSource;
+
+/// What a node asks the one that counts. Only members of one cluster exchange it, but they may run
+/// different builds: new fields come last.
+///
+/// @param value of SET, with `isCalled`
+record SequenceRequest(Kind kind, SequenceDefinition counted, long value, boolean isCalled) {
+
+    enum Kind {
+        NEXT('n'),
+        SET('s'),
+        LOOK('l');
+
+        private final char letter;
+
+        Kind(char letter) {
+            this.letter = letter;
+        }
+
+        private static Kind of(int letter) {
+            for (var kind : values()) {
+                if (kind.letter == letter) {
+                    return kind;
+                }
+            }
+            throw new IllegalArgumentException("no kind of question: " + letter);
+        }
+    }
+
+    /// @param reserved how many values can be given without another commit
+    record Answer(long last, boolean isCalled, int reserved) {
+
+        byte[] encode() {
+            return new ByteSink(13)
+                    .int64(last)
+                    .int8(isCalled ? 1 : 0)
+                    .int32(reserved)
+                    .toByteArray();
+        }
+
+        static Answer decode(byte[] bytes) {
+            var in = new ByteSource(bytes);
+            return new Answer(in.int64(), in.flag(), in.int32());
+        }
+    }
+
+    byte[] encode() {
+        var definition = counted.definition();
+        return new ByteSink(128)
+                .int8(kind.letter)
+                .int64(value)
+                .int8(isCalled ? 1 : 0)
+                .text(counted.name())
+                .int32(counted.storage())
+                .int32(definition.type())
+                .int64(definition.start())
+                .int64(definition.increment())
+                .int64(definition.min())
+                .int64(definition.max())
+                .int64(definition.cache())
+                .int8(definition.isCycling() ? 1 : 0)
+                .int64(definition.first())
+                .toByteArray();
+    }
+
+    static SequenceRequest decode(byte[] bytes) {
+        var in = new ByteSource(bytes);
+        var kind = Kind.of(in.int8());
+        long value = in.int64();
+        boolean isCalled = in.flag();
+        var name = in.text();
+        int storage = in.int32();
+        // Who owns it is nothing to whoever counts.
+        var definition =
+                new Relation.Sequence(
+                        in.int32(),
+                        in.int64(),
+                        in.int64(),
+                        in.int64(),
+                        in.int64(),
+                        in.int64(),
+                        in.flag(),
+                        0,
+                        0,
+                        false,
+                        in.int64());
+        return new SequenceRequest(
+                kind, new SequenceDefinition(name, storage, definition), value, isCalled);
+    }
+}

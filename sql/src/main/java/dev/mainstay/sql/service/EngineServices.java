@@ -1,0 +1,17 @@
+package dev.mainstay.sql.service;
+
+/// The services that the engine and the node provide to one session. `SqlEngine` creates them; the
+/// [Cluster] comes from the server.
+public record EngineServices(
+        Cluster cluster,
+        TableRules tableRules,
+        DomainConstraints domainConstraints,
+        StoredSqlDisplay storedSql,
+        ObjectDescriber describer,
+        SystemTables systemTables,
+        TableActivity activity,
+        TableSizes sizes,
+        ChangeHistory changes,
+        ReplicationSlots slots,
+        ChangeTexts changeTexts,
+        Sequences sequences) {}

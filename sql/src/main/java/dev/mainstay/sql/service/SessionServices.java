@@ -1,0 +1,15 @@
+package dev.mainstay.sql.service;
+
+import dev.mainstay.sql.txn.CurrentTransaction;
+
+/// The services that a session implements itself. `session.SessionContext` creates them.
+public record SessionServices(
+        Backend backend,
+        Backends backends,
+        AdvisoryLocks advisoryLocks,
+        NotificationChannels channels,
+        ServerRows serverRows,
+        CurrentTransaction current,
+        AuditLog auditLog,
+        BackendSignals signals,
+        MemberSettings memberSettings) {}

@@ -1,0 +1,45 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.ast.ObjectStmt.DoStmt;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.routine.RoutineExecutor;
+
+/// DO: runs code as part of the present transaction.
+final class DoCommand {
+
+    private static final String LANGUAGE = "plpgsql";
+
+    private final SessionContext context;
+    private final RoutineExecutor functions;
+
+    DoCommand(SessionContext context, RoutineExecutor functions) {
+        this.context = context;
+        this.functions = functions;
+    }
+
+    RunningStatement run(DoStmt statement) {
+        var language = LANGUAGE;
+        var body = "";
+        for (var option : statement.args()) {
+            if (option.defname().equals("language")) {
+                language = option.text();
+            } else {
+                body = option.text();
+            }
+        }
+        if (!LANGUAGE.equals(language)) {
+            throw SqlException.unsupported("DO in the language " + language);
+        }
+        boolean isOneOfMany = context.isOneOfMany;
+        context.isOneOfMany = true;
+        context.beginStatement(true);
+        var outer = context.enter(false);
+        try {
+            functions.run(String.valueOf(body));
+        } finally {
+            context.isOneOfMany = isOneOfMany;
+            context.leave(outer);
+        }
+        return RunningStatement.done("DO");
+    }
+}

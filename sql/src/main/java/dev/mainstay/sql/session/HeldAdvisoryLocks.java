@@ -1,0 +1,137 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.AdvisoryLocks;
+import dev.mainstay.sql.txn.SessionLocks;
+import dev.mainstay.sql.txn.SessionLocks.Kept;
+import dev.mainstay.sql.txn.SessionLocks.Name;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+
+/// Counts the advisory locks of one session, as PostgreSQL does: a session lock as often as it was
+/// taken, a transaction lock until its transaction or savepoint ends. [SessionLocks] holds a lock
+/// for as long as either wants it.
+final class HeldAdvisoryLocks implements AdvisoryLocks {
+    private final SessionContext context;
+    private final SessionLocks locks;
+    private final Map<Lock, Integer> ofSession = new HashMap<>();
+
+    /// In the order in which they were first taken.
+    private final SequencedSet<Lock> ofTransaction = new LinkedHashSet<>();
+
+    /// Whether `ofSession` has any. Volatile: see [#mustEndSession].
+    private volatile boolean hasSessionLocks;
+
+    private record Lock(Name name, boolean isShared) {
+        Lock(LockNumber number, boolean isShared) {
+            this(new Name(number.number(), number.isPair()), isShared);
+        }
+    }
+
+    HeldAdvisoryLocks(SessionContext context, SessionLocks locks) {
+        this.context = context;
+        this.locks = locks;
+    }
+
+    @Override
+    public boolean lock(
+            LockNumber number, boolean isShared, boolean isOfTransaction, boolean waits) {
+        var lock = new Lock(number, isShared);
+        boolean isOnNode =
+                context.block.isLocal()
+                        && context.settings.get("ha.advisory_lock_scope").equals("node");
+        if (!locks.take(
+                lock.name,
+                isShared,
+                isOnNode,
+                waits ? Wait.BLOCK : Wait.NEVER,
+                context.settings.limits().lockTimeoutMillis(),
+                context.cancellation::check)) {
+            return false;
+        }
+        if (isOfTransaction) {
+            ofTransaction.add(lock);
+        } else {
+            ofSession.merge(lock, 1, Integer::sum);
+            hasSessionLocks = true;
+        }
+        return true;
+    }
+
+    @Override
+    public boolean unlock(LockNumber number, boolean isShared) {
+        var lock = new Lock(number, isShared);
+        if (!ofSession.containsKey(lock)) {
+            context.warn(
+                    SqlState.WARNING,
+                    "you don't own a lock of type " + (isShared ? "ShareLock" : "ExclusiveLock"));
+            return false;
+        }
+        locks.checkKept();
+        ofSession.computeIfPresent(lock, (_, count) -> count == 1 ? null : count - 1);
+        release(List.of(lock));
+        return true;
+    }
+
+    @Override
+    public void unlockAll() {
+        locks.checkKept();
+        var all = List.copyOf(ofSession.keySet());
+        ofSession.clear();
+        release(all);
+    }
+
+    /// Gives back those of these locks that nothing wants any more.
+    private void release(Collection<Lock> candidates) {
+        hasSessionLocks = !ofSession.isEmpty();
+        var kept = new HashMap<Name, Kept>();
+        for (var lock : candidates) {
+            if (!isWanted(lock.name, lock.isShared)) {
+                kept.put(
+                        lock.name, new Kept(isWanted(lock.name, true), isWanted(lock.name, false)));
+            }
+        }
+        locks.keep(kept);
+    }
+
+    private boolean isWanted(Name name, boolean isShared) {
+        var lock = new Lock(name, isShared);
+        return ofSession.containsKey(lock) || ofTransaction.contains(lock);
+    }
+
+    /// For [#rollbackTo].
+    int mark() {
+        return ofTransaction.size();
+    }
+
+    /// Gives back the transaction locks that were taken since the mark.
+    void rollbackTo(int mark) {
+        if (ofTransaction.size() > mark) {
+            var later = new ArrayList<Lock>();
+            while (ofTransaction.size() > mark) {
+                later.add(ofTransaction.removeLast());
+            }
+            release(later);
+        }
+    }
+
+    /// To be called after the commit or rollback.
+    void endTransaction() {
+        rollbackTo(0);
+        if (ofSession.isEmpty()) {
+            locks.forgetLoss();
+        }
+    }
+
+    /// Whether the session believes that it holds a lock which somebody else may have had. Only the
+    /// end of the session tells that to a client, as in PostgreSQL. Any thread.
+    boolean mustEndSession() {
+        return hasSessionLocks && locks.hasLost();
+    }
+}

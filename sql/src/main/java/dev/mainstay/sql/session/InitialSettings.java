@@ -1,0 +1,46 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.RoleSettings;
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.setting.SessionSettings;
+import java.util.Comparator;
+import java.util.Map;
+
+/// The parameters with which a session begins: those of its database, of its role, of both, and
+/// what its client said at the start. The last one counts.
+final class InitialSettings {
+
+    private InitialSettings() {}
+
+    static void give(
+            SessionSettings settings, CatalogView catalog, Role role, SessionClient client) {
+        catalog.objects().stream()
+                .filter(RoleSettings.class::isInstance)
+                .map(RoleSettings.class::cast)
+                .filter(found -> found.role() == 0 || found.role() == role.oid())
+                .filter(found ->
+                        found.database() == 0 || found.database() == BuiltInObjects.DATABASE)
+                .sorted(Comparator.comparingInt(InitialSettings::weight))
+                .forEach(found -> give(settings, found.values(), client));
+    }
+
+    private static int weight(RoleSettings found) {
+        return (found.role() == 0 ? 0 : 2) + (found.database() == 0 ? 0 : 1);
+    }
+
+    /// One that has become wrong does not keep anybody out.
+    private static void give(
+            SessionSettings settings, Map<String, String> values, SessionClient client) {
+        values.forEach((name, value) -> {
+            try {
+                settings.restore(name, value);
+            } catch (SqlException e) {
+                client.tell(Notice.warning(e.state(), String.valueOf(e.getMessage())));
+            }
+        });
+    }
+}

@@ -1,0 +1,160 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.CatalogSnapshot;
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.memory.DeepSize;
+import dev.mainstay.sql.memory.HeapUser;
+import dev.mainstay.sql.memory.NodeHeap;
+import dev.mainstay.sql.type.PgType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the work for a client's message so that it can be ended at any [Interrupts#check]: by a
+/// cancel request, by `statement_timeout`, or because the node needs its memory. The session's
+/// thread, but for the methods of [HeapUser.Owner].
+final class InterruptScope implements HeapUser.Owner {
+
+    private static final int MEASURED_OBJECTS_MAX = 1_000_000;
+
+    private final SessionContext context;
+    private final HeapUser heap;
+    private final Runnable handler = this::handleInterrupts;
+
+    /// What the running statement refers to only from its stack; see [#hold].
+    private final List<Object> held = new ArrayList<>();
+
+    InterruptScope(SessionContext context) {
+        this.context = context;
+        this.heap = NodeHeap.OF_PROCESS.register(this);
+    }
+
+    /// After a failure the work counts as running until [#end], since its transaction still holds
+    /// memory.
+    void run(Runnable work) {
+        heap.begin();
+        var outer = Interrupts.setHandler(handler);
+        try {
+            work.run();
+        } catch (StackOverflowError | OutOfMemoryError e) {
+            throw SqlException.of(e);
+        } finally {
+            Interrupts.setHandler(outer);
+            held.clear();
+        }
+        end();
+    }
+
+    void end() {
+        heap.end();
+    }
+
+    /// As [#run], for work that is one statement as far as cancel and timeout are concerned.
+    void runTimed(Runnable work) {
+        run(() ->
+                timed(() -> {
+                    work.run();
+                    return work;
+                }));
+    }
+
+    <T> T timed(Supplier<T> work) {
+        var timeout = startTimeout();
+        try {
+            heap.checkQuota();
+            Interrupts.check();
+            return work.get();
+        } finally {
+            endTimeout(timeout);
+        }
+    }
+
+    /// From now on a cancel request counts, and `statement_timeout` runs.
+    @Nullable Future<?> startTimeout() {
+        context.cancellation.begin();
+        long millis = context.settings.limits().statementTimeoutMillis();
+        return millis == 0
+                ? null
+                : context.node
+                        .timer()
+                        .schedule(
+                                () -> context.cancellation.ask(Cancellation.BY_TIMEOUT),
+                                millis,
+                                TimeUnit.MILLISECONDS);
+    }
+
+    void endTimeout(@Nullable Future<?> timeout) {
+        context.cancellation.end();
+        held.clear();
+        if (timeout != null) {
+            timeout.cancel(false);
+        }
+    }
+
+    /// Lets [#measure] find what `root` refers to, until the statement ends. This only sharpens the
+    /// choice of a victim: memory that is not found is charged by allocation.
+    void hold(Object root) {
+        held.add(root);
+    }
+
+    private void handleInterrupts() {
+        heap.check();
+        context.cancellation.checkReason();
+    }
+
+    /// An error as the client shall see it: a wait that [#wake] ended says only that it was
+    /// cancelled.
+    SqlException explain(SqlException error) {
+        return heap.isStopped() && error.state() == SqlState.QUERY_CANCELED
+                ? HeapUser.stopped()
+                : context.cancellation.explain(error);
+    }
+
+    @Nullable SqlException eviction() {
+        if (context.inbox.isOverflowed()) {
+            return new SqlException(
+                    SqlState.OUT_OF_MEMORY,
+                    "terminating connection because too many notifications wait for it");
+        }
+        return heap.isTerminated()
+                ? new SqlException(
+                                SqlState.OUT_OF_MEMORY,
+                                "terminating connection because the node is out of memory")
+                        .withDetail("The session held the most memory when the node ran short.")
+                : null;
+    }
+
+    @Override
+    public DeepSize.Size measure() {
+        var shared = DeepSize.parts(context.node);
+        return DeepSize.of(
+                context,
+                object ->
+                        shared.contains(object)
+                                || object instanceof NodeHeap
+                                || (object instanceof SessionContext other
+                                        && other.processId != context.processId)
+                                || object instanceof CatalogSnapshot
+                                || object instanceof PgType,
+                MEASURED_OBJECTS_MAX);
+    }
+
+    @Override
+    public void wake() {
+        context.wake();
+    }
+
+    @Override
+    public void terminate() {
+        context.client.terminate();
+    }
+
+    void close() {
+        heap.close();
+    }
+}

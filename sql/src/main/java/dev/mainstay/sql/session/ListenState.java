@@ -1,0 +1,165 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.service.NotificationChannels;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// What a session listens to, and what its transaction will tell others. Both take effect when it
+/// commits.
+final class ListenState implements NotificationChannels {
+
+    private static final int CHANNEL_BYTES_MAX = 63;
+    private static final int PAYLOAD_BYTES_MAX = 7_999;
+
+    /// They are one value in the log.
+    private static final long SENT_BYTES_MAX = 10 << 20;
+
+    private final SessionContext context;
+    private final Set<String> channels = new LinkedHashSet<>();
+
+    /// LISTEN, or with `isEnd` UNLISTEN; a null channel is all.
+    private record Change(@Nullable String channel, boolean isEnd) {}
+
+    private final List<Change> changes = new ArrayList<>();
+    private final LinkedHashSet<Notification> sent = new LinkedHashSet<>();
+    private long sentBytes;
+
+    /// Whether it hears channels already that its transaction may still give up.
+    private boolean isEarly;
+
+    ListenState(SessionContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void send(String channel, String payload) {
+        context.block.checkNotStandby("NOTIFY");
+        if (channel.isEmpty()) {
+            throw invalid("channel name cannot be empty");
+        }
+        if (bytes(channel) > CHANNEL_BYTES_MAX) {
+            throw invalid("channel name too long");
+        }
+        if (bytes(payload) > PAYLOAD_BYTES_MAX) {
+            throw invalid("payload string too long");
+        }
+        var notification = new Notification(context.processId, channel, payload);
+        if (sent.contains(notification)) {
+            return;
+        }
+        long total = sentBytes + 3L * Integer.BYTES + bytes(channel) + bytes(payload);
+        if (total > SENT_BYTES_MAX) {
+            throw new SqlException(
+                            SqlState.PROGRAM_LIMIT_EXCEEDED,
+                            "too many notifications in the NOTIFY queue")
+                    .withDetail("One transaction may send " + (SENT_BYTES_MAX >> 20) + " MB.");
+        }
+        sent.add(notification);
+        sentBytes = total;
+    }
+
+    /// For a savepoint: returns what takes back all that the transaction does here from now on.
+    Runnable mark() {
+        int changeCount = changes.size();
+        int sentCount = sent.size();
+        long bytes = sentBytes;
+        return () -> {
+            changes.subList(changeCount, changes.size()).clear();
+            while (sent.size() > sentCount) {
+                sent.removeLast();
+            }
+            sentBytes = bytes;
+        };
+    }
+
+    private static int bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    private static SqlException invalid(String message) {
+        return new SqlException(SqlState.INVALID_PARAMETER_VALUE, message);
+    }
+
+    @Override
+    public List<String> listening() {
+        return List.copyOf(channels);
+    }
+
+    void listen(String channel) {
+        changes.add(new Change(channel, false));
+    }
+
+    void unlisten(@Nullable String channel) {
+        changes.add(new Change(channel, true));
+    }
+
+    /// The transaction is about to commit: what it sends is a part of it.
+    void write() {
+        // A session hears also what the transaction of its LISTEN sends.
+        var soon = new LinkedHashSet<>(channels);
+        for (var change : changes) {
+            var channel = change.channel();
+            if (channel != null && !change.isEnd()) {
+                soon.add(channel);
+            }
+        }
+        if (soon.size() > channels.size()) {
+            isEarly = true;
+            context.node.broadcast().listen(context.inbox, soon);
+        }
+        if (!sent.isEmpty()) {
+            context.transaction()
+                    .put(CatalogKeys.MESSAGES.toByteArray(), NotificationBroadcast.encode(sent));
+        }
+    }
+
+    /// It has committed. A session hears itself before it says that it is ready.
+    void commit() {
+        isEarly = false;
+        if (!changes.isEmpty()) {
+            changes.forEach(this::apply);
+            changes.clear();
+            context.node.broadcast().listen(context.inbox, channels);
+        }
+        if (!sent.isEmpty()) {
+            sent.clear();
+            sentBytes = 0;
+            context.node.broadcast().deliver();
+        }
+    }
+
+    private void apply(Change change) {
+        var channel = change.channel();
+        if (channel == null) {
+            channels.clear();
+        } else if (change.isEnd()) {
+            channels.remove(channel);
+        } else {
+            channels.add(channel);
+        }
+    }
+
+    void rollback() {
+        if (isEarly) {
+            isEarly = false;
+            context.node.broadcast().listen(context.inbox, channels);
+        }
+        changes.clear();
+        sent.clear();
+        sentBytes = 0;
+    }
+
+    void close() {
+        if (!channels.isEmpty()) {
+            context.node.broadcast().listen(context.inbox, Set.of());
+        }
+        context.inbox.clear();
+    }
+}

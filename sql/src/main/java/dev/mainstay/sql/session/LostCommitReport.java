@@ -1,0 +1,49 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.error.Notice;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Tells a session that transactions are lost which it had committed with `synchronous_commit =
+/// off`, before it gets its next answer.
+final class LostCommitReport {
+
+    private final SessionContext context;
+
+    LostCommitReport(SessionContext context) {
+        this.context = context;
+    }
+
+    /// As `ha.on_lost_commit` says: a warning, an error instead of the answer, or the end.
+    void give() {
+        var lost = context.block.early().takeLost();
+        if (lost.isEmpty()) {
+            return;
+        }
+        switch (context.settings.get("ha.on_lost_commit")) {
+            case "error" -> throw told(SqlState.TRANSACTION_ROLLBACK, lost);
+            case "terminate" -> {
+                context.client.terminate();
+                throw told(SqlState.ADMIN_SHUTDOWN, lost);
+            }
+            default ->
+                    context.client.tell(
+                            new Notice(Notice.Severity.WARNING, told(SqlState.WARNING, lost)));
+        }
+    }
+
+    private static SqlException told(SqlState state, List<Long> lost) {
+        var ids = lost.stream().map(Long::toUnsignedString).collect(Collectors.joining(", "));
+        return new SqlException(
+                        state,
+                        lost.size() == 1
+                                ? "a committed transaction was lost when the leader changed"
+                                : lost.size()
+                                        + " committed transactions were lost when the leader"
+                                        + " changed")
+                .withDetail("They did not wait for a majority (synchronous_commit = off): " + ids)
+                .withHint("ha.lost_commits lists what was lost.");
+    }
+}

@@ -1,0 +1,151 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.statemachine.feed.CompactedException;
+import dev.mainstay.statemachine.feed.Feed;
+import dev.mainstay.statemachine.feed.FeedCursor;
+import dev.mainstay.statemachine.feed.RevisionChanges;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/// Brings notifications to the listeners of all nodes, in the order of the commits. A transaction
+/// writes its own under [CatalogKeys#MESSAGES], and every node finds them among the committed
+/// changes. Any thread.
+final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
+
+    private static final long BATCH_BYTES = 1 << 20;
+
+    private final Feed feed;
+    private final NotificationHub hub = new NotificationHub();
+    private final ReentrantLock monitor = new ReentrantLock();
+
+    /// Whether somebody is about to [#deliver].
+    private final AtomicBoolean isDue = new AtomicBoolean();
+
+    /// Null while nobody listens. Guarded by `monitor`, and volatile for the apply thread.
+    private volatile @Nullable FeedCursor cursor;
+
+    NotificationBroadcast(Feed feed) {
+        this.feed = feed;
+        feed.subscribe(this);
+    }
+
+    /// From now on the session hears what is sent to these channels.
+    void listen(NotificationQueue inbox, Set<String> channels) {
+        monitor.lock();
+        try {
+            if (cursor == null && !channels.isEmpty()) {
+                cursor = feed.open(feed.newest() + 1);
+            }
+            deliver();
+            hub.listen(inbox, channels);
+            if (hub.isEmpty()) {
+                stop();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private void stop() {
+        var open = cursor;
+        cursor = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public void published(long newestRevision) {
+        if (cursor != null && isDue.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("sql-broadcast").start(this::deliver);
+        }
+    }
+
+    /// Returns when the listeners here have everything that this node has applied.
+    void deliver() {
+        isDue.set(false);
+        monitor.lock();
+        try {
+            var open = cursor;
+            if (open == null) {
+                return;
+            }
+            for (var next = open.next(BATCH_BYTES);
+                    !next.isEmpty();
+                    next = open.next(BATCH_BYTES)) {
+                next.forEach(this::deliver);
+            }
+        } catch (CompactedException e) {
+            // The node was behind for longer than changes are kept, and got a whole state.
+            stop();
+            cursor = feed.open(feed.newest() + 1);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private void deliver(RevisionChanges revised) {
+        for (var change : revised.changes()) {
+            var now = change.now();
+            if (now != null && change.key().equals(CatalogKeys.MESSAGES)) {
+                hub.publish(now.value());
+            }
+        }
+    }
+
+    /// One after the other: the process, the lengths of channel and payload, and both.
+    static byte[] encode(Collection<Notification> notifications) {
+        var texts = new ArrayList<byte[]>();
+        int size = 0;
+        for (var one : notifications) {
+            texts.add(one.channel().getBytes(StandardCharsets.UTF_8));
+            texts.add(one.payload().getBytes(StandardCharsets.UTF_8));
+            size += 3 * Integer.BYTES;
+        }
+        for (var text : texts) {
+            size += text.length;
+        }
+        var encoded = ByteBuffer.allocate(size);
+        int at = 0;
+        for (var one : notifications) {
+            var channel = texts.get(at++);
+            var payload = texts.get(at++);
+            encoded.putInt(one.processId())
+                    .putInt(channel.length)
+                    .putInt(payload.length)
+                    .put(channel)
+                    .put(payload);
+        }
+        return encoded.array();
+    }
+
+    /// Reads the next notification.
+    static Notification decode(ByteBuffer from) {
+        int process = from.getInt();
+        var channel = new byte[from.getInt()];
+        var payload = new byte[from.getInt()];
+        from.get(channel).get(payload);
+        return new Notification(
+                process,
+                new String(channel, StandardCharsets.UTF_8),
+                new String(payload, StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void close() {
+        feed.unsubscribe(this);
+        monitor.lock();
+        try {
+            stop();
+        } finally {
+            monitor.unlock();
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.mainstay.sql.session;
+
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Brings notifications to those of a node's sessions that listen. Any thread.
+final class NotificationHub {
+
+    /// Beyond this, the listeners that are furthest behind are terminated.
+    private static final long WAITING_BYTES_MAX = 96 << 20;
+
+    private final AtomicLong waitingBytes = new AtomicLong();
+    private final ReentrantLock monitor = new ReentrantLock();
+
+    /// Guarded by `monitor`, so that all listeners get notifications in one order.
+    private final Map<NotificationQueue, Set<String>> listeners = new HashMap<>();
+
+    void listen(NotificationQueue inbox, Set<String> channels) {
+        monitor.lock();
+        try {
+            if (channels.isEmpty()) {
+                listeners.remove(inbox);
+            } else {
+                listeners.put(inbox, Set.copyOf(channels));
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    boolean isEmpty() {
+        monitor.lock();
+        try {
+            return listeners.isEmpty();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /// @param encoded what one transaction has sent
+    void publish(byte[] encoded) {
+        var channels = new HashSet<String>();
+        for (var unread = ByteBuffer.wrap(encoded); unread.hasRemaining(); ) {
+            channels.add(NotificationBroadcast.decode(unread).channel());
+        }
+        var batch = new Batch(encoded);
+        monitor.lock();
+        try {
+            listeners.forEach((inbox, own) -> {
+                if (!Collections.disjoint(own, channels)) {
+                    inbox.put(batch, own);
+                }
+            });
+            while (waitingBytes.get() > WAITING_BYTES_MAX && !listeners.isEmpty()) {
+                var slowest =
+                        Collections.max(
+                                listeners.keySet(),
+                                Comparator.comparingLong(NotificationQueue::bytes));
+                if (slowest.bytes() == 0) {
+                    return;
+                }
+                listeners.remove(slowest);
+                slowest.overflow();
+            }
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /// The notifications of one transaction. They count as waiting while any inbox has them.
+    final class Batch {
+
+        private static final int DELIVERY_BYTES = 128;
+
+        private final byte[] encoded;
+        private final AtomicInteger inboxes = new AtomicInteger();
+
+        private Batch(byte[] encoded) {
+            this.encoded = encoded;
+        }
+
+        long bytes() {
+            return (long) DELIVERY_BYTES + encoded.length;
+        }
+
+        ByteBuffer open() {
+            return ByteBuffer.wrap(encoded);
+        }
+
+        void retain() {
+            waitingBytes.addAndGet(inboxes.getAndIncrement() == 0 ? bytes() : DELIVERY_BYTES);
+        }
+
+        void release() {
+            waitingBytes.addAndGet(inboxes.decrementAndGet() == 0 ? -bytes() : -DELIVERY_BYTES);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.kind.RoutineKind;
+import dev.mainstay.sql.kind.Volatility;
+import dev.mainstay.sql.routine.RoutineExecutor.Surroundings;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+
+/// What is different in a session while a function runs: its settings, whose privileges count, and
+/// what its statements see.
+final class RoutineSessionState implements Surroundings {
+
+    /// Deeper ones would need more stack than a thread has.
+    private static final int DEEPEST = 200;
+
+    private final SessionContext context;
+    private int depth;
+
+    RoutineSessionState(SessionContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public <T extends @Nullable Object> T within(Routine routine, Inner<T> code) {
+        if (depth >= DEEPEST) {
+            throw new SqlException(SqlState.STATEMENT_TOO_COMPLEX, "stack depth limit exceeded")
+                    .withDetail("Functions may call each other " + DEEPEST + " deep.");
+        }
+        depth++;
+        int functions = routine.kind() == RoutineKind.FUNCTION ? 1 : 0;
+        context.addFunctions(functions);
+        var outer = context.enter(routine.volatility() != Volatility.VOLATILE);
+        try {
+            if (routine.isSecurityDefiner()) {
+                return asOwner(routine, code);
+            }
+            return routine.settings().isEmpty() ? code.run() : withSettings(routine, code);
+        } finally {
+            depth--;
+            context.addFunctions(-functions);
+            context.leave(outer);
+        }
+    }
+
+    @Override
+    public void check(Routine routine) {
+        var grants = context.view().grants(BuiltInObjects.CLASS_PROCEDURE, routine.oid(), 0);
+        if (grants != null) {
+            AccessControl.checkExecute(context.view(), context.state.currentRole(), routine);
+        }
+    }
+
+    private <T extends @Nullable Object> T asOwner(Routine routine, Inner<T> code) {
+        int before = context.state.lend(routine.owner());
+        try {
+            return withSettings(routine, code);
+        } finally {
+            context.state.lend(before);
+        }
+    }
+
+    private <T extends @Nullable Object> T withSettings(Routine routine, Inner<T> code) {
+        var before = new HashMap<String, @Nullable String>();
+        routine.settings().keySet().forEach(name -> before.put(name, context.settings.show(name)));
+        routine.settings().forEach((name, value) -> context.settings.set(name, value, true));
+        context.env.forgetCatalog();
+        try {
+            return code.run();
+        } finally {
+            before.forEach(this::restore);
+            context.env.forgetCatalog();
+        }
+    }
+
+    private void restore(String name, @Nullable String value) {
+        if (name.equals("role")) {
+            context.state.restoreRole(value, true);
+        } else {
+            context.settings.set(name, value, true);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.service.Backends.Activity;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/// What the session is doing, for `pg_stat_activity`. Written by the session's thread, read by any:
+/// what it shows may be a moment old.
+final class SessionActivity {
+
+    /// PostgreSQL's `track_activity_query_size`, without the zero at its end.
+    private static final int SHOWN = 1023;
+
+    private final SessionContext context;
+    private final long startMicros = SessionClock.micros();
+    private volatile String query = "";
+    private volatile boolean isRunning;
+    private volatile long queryMicros;
+    private volatile long stateMicros = startMicros;
+
+    /// How long it has run statements, and waited in a transaction for its client.
+    private final AtomicLong activeMicros = new AtomicLong();
+
+    private final AtomicLong idleInTransactionMicros = new AtomicLong();
+
+    SessionActivity(SessionContext context) {
+        this.context = context;
+    }
+
+    /// A message arrived; `text` is null where the statement is known already.
+    void run(@Nullable String text) {
+        long now = SessionClock.micros();
+        context.env.beginMessage(now);
+        if (text != null) {
+            query = text.length() > SHOWN ? text.substring(0, SHOWN) : text;
+        }
+        queryMicros = now;
+        if (!isRunning) {
+            if (context.block.state() != TransactionBlock.State.IDLE) {
+                idleInTransactionMicros.addAndGet(now - stateMicros);
+            }
+            isRunning = true;
+            stateMicros = now;
+        }
+    }
+
+    void idle() {
+        if (isRunning) {
+            long now = SessionClock.micros();
+            activeMicros.addAndGet(now - stateMicros);
+            isRunning = false;
+            stateMicros = now;
+        }
+    }
+
+    /// Adds how it has spent its time until now.
+    void addTo(Times times) {
+        times.session += SessionClock.micros() - startMicros;
+        times.active += activeMicros.get();
+        times.idleInTransaction += idleInTransactionMicros.get();
+    }
+
+    /// Sums over sessions, in microseconds.
+    static final class Times {
+        long session;
+        long active;
+        long idleInTransaction;
+    }
+
+    Activity now() {
+        var block = context.block.state();
+        var login = context.login;
+        return new Activity(
+                context.processId,
+                login.database(),
+                login.user(),
+                context.loginRole,
+                String.valueOf(context.settings.value("application_name")),
+                login.address(),
+                login.port(),
+                startMicros,
+                block == TransactionBlock.State.IDLE ? 0 : context.block.startMicros(),
+                queryMicros,
+                stateMicros,
+                state(block),
+                query,
+                context.waitsFor());
+    }
+
+    private String state(TransactionBlock.State block) {
+        if (isRunning) {
+            return "active";
+        }
+        return switch (block) {
+            case IDLE, IMPLICIT -> "idle";
+            case OPEN -> "idle in transaction";
+            case FAILED -> "idle in transaction (aborted)";
+        };
+    }
+}

@@ -1,0 +1,192 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
+import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.ast.SessionStmt;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.function.RowColumn;
+import dev.mainstay.sql.routine.CallStack;
+import dev.mainstay.sql.routine.EmbeddedSql;
+import dev.mainstay.sql.routine.RoutineHost;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the statements in the code of functions and DO, as part of the client's statement.
+final class SessionRoutineHost implements RoutineHost {
+
+    private final SessionContext context;
+    private final StatementCompiler compiler;
+    private final StatementDispatcher runner;
+    private int savepoints;
+    private long numbers;
+
+    /// Answers that are yet to be read.
+    private final List<SuspendedQuery> open = new ArrayList<>();
+
+    SessionRoutineHost(
+            SessionContext context, StatementCompiler compiler, StatementDispatcher runner) {
+        this.context = context;
+        this.compiler = compiler;
+        this.runner = runner;
+    }
+
+    /// What a command keeps.
+    private record Ready(CompiledStatement compiled, @Nullable List<RowColumn> columns) {}
+
+    @Override
+    public Env env() {
+        return context.env;
+    }
+
+    @Override
+    public CallStack calls() {
+        return context.calls;
+    }
+
+    @Override
+    public Execution execution(@Nullable Object[] values) {
+        return context.engine().execution(values, context.work());
+    }
+
+    @Override
+    public List<RawStmt> parse(String text) {
+        return context.engine().parse(text, context.client::tell).stream()
+                .map(StatementSource::raw)
+                .toList();
+    }
+
+    @Override
+    public Answer run(EmbeddedSql command, Given given, boolean isLasting) {
+        var ready = ready(command, given);
+        var compiled = ready.compiled.with(given.variables());
+        var plan = compiled.prepared();
+        if (plan != null && context.isViewFixed() && !plan.isReadOnly()) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED,
+                    CommandTag.of(command.statement().stmt())
+                            + " is not allowed in a non-volatile function");
+        }
+        // What is read later must not see how variables change until then.
+        @Nullable Object[] values = isLasting ? given.values().clone() : given.values();
+        var running = runner.start(compiled, values);
+        boolean isQuery = command.statement().stmt() instanceof SelectStmt;
+        boolean isChange = running.isCounted() && !isQuery;
+        if (running.columns() == null) {
+            return new Answer(null, running.rows(), running.isCounted(), isChange);
+        }
+        var rows = isLasting ? kept(running.rows()) : running.rows();
+        return new Answer(ready.columns, rows, running.isCounted(), isChange);
+    }
+
+    @Override
+    public void look() {
+        context.beginStatement(false);
+    }
+
+    private SuspendedQuery kept(Rows rows) {
+        var kept = SuspendedQuery.of(rows, context.transaction());
+        open.removeIf(SuspendedQuery::isOver);
+        if (!kept.isOver()) {
+            open.add(kept);
+        }
+        return kept;
+    }
+
+    private Ready ready(EmbeddedSql command, Given given) {
+        var known = (Ready) command.prepared(given.values());
+        if (known != null) {
+            var compiled = compiler.current(known.compiled);
+            if (compiled != null) {
+                return known;
+            }
+        }
+        var statement = command.statement();
+        check(statement);
+        var source = new StatementSource(command.text(), statement);
+        var compiled = compiler.compile(source, given.types(), given.variables());
+        var ready = new Ready(compiled.with(null), columns(compiled));
+        if (compiled.isPlanned()) {
+            command.keep(ready, given.variables());
+        }
+        return ready;
+    }
+
+    private static void check(RawStmt statement) {
+        switch (statement.stmt()) {
+            case SessionStmt.TransactionStmt _ ->
+                    throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "unsupported transaction command in PL/pgSQL");
+            case SessionStmt.CopyStmt _ ->
+                    throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED,
+                            "cannot COPY to/from client in PL/pgSQL");
+            default -> {}
+        }
+    }
+
+    private static @Nullable List<RowColumn> columns(CompiledStatement compiled) {
+        var columns = compiled.columns();
+        return columns == null
+                ? null
+                : columns.stream()
+                        .map(column -> new RowColumn(column.name(), column.type(), column.typmod()))
+                        .toList();
+    }
+
+    @Override
+    public boolean hasCursor(String name) {
+        return context.portals.find(name) != null;
+    }
+
+    @Override
+    public long newNumber() {
+        return ++numbers;
+    }
+
+    @Override
+    public Savepoint savepoint() {
+        // No client can write such a name.
+        var name = "\0" + ++savepoints;
+        context.block.savepoint(name, context.portals.made(), context.listening.mark());
+        return new Savepoint() {
+            @Override
+            public void release() {
+                savepoints--;
+                context.block.release(name);
+            }
+
+            @Override
+            public void rollback() {
+                context.portals.rollbackTo(context.block.rollbackTo(name));
+                context.env.forgetCatalog();
+                release();
+            }
+        };
+    }
+
+    @Override
+    public void end(boolean isCommit) {
+        if (savepoints > 0) {
+            throw new SqlException(
+                    SqlState.INVALID_TRANSACTION_TERMINATION,
+                    "cannot "
+                            + (isCommit ? "commit" : "roll back")
+                            + " while a subtransaction is active");
+        }
+        if (context.isInFunction() || context.block.state() != TransactionBlock.State.IMPLICIT) {
+            throw new SqlException(
+                    SqlState.INVALID_TRANSACTION_TERMINATION, "invalid transaction termination");
+        }
+        for (var answer : open) {
+            answer.readAll();
+        }
+        open.clear();
+        context.endInside(isCommit);
+    }
+}

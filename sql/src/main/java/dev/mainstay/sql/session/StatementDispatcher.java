@@ -1,0 +1,230 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.ast.DefElem;
+import dev.mainstay.sql.ast.ObjectStmt;
+import dev.mainstay.sql.ast.ObjectType;
+import dev.mainstay.sql.ast.PreparableStmt;
+import dev.mainstay.sql.ast.RawStmt;
+import dev.mainstay.sql.ast.RoleStmt;
+import dev.mainstay.sql.ast.SessionStmt;
+import dev.mainstay.sql.ast.Statement;
+import dev.mainstay.sql.ast.TableStmt;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.routine.RoutineExecutor;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Begins to run compiled statements, each in the place that knows it.
+final class StatementDispatcher {
+
+    private final SessionContext context;
+    private final SettingCommands settings;
+    private final TransactionCommands transactions;
+    private final CursorCommands cursors;
+
+    private final PreparedCommands prepared;
+    private final ExplainCommand explain;
+    private final MaintenanceCommands maintenance;
+    private final CopyCommand copy;
+    private final RoutineExecutor functions;
+
+    StatementDispatcher(SessionContext context, StatementCompiler compiler) {
+
+        this.context = context;
+        this.settings = new SettingCommands(context);
+        this.transactions = new TransactionCommands(context);
+        this.cursors = new CursorCommands(context);
+        this.prepared = new PreparedCommands(context, compiler, this);
+        this.explain = new ExplainCommand(context);
+        this.maintenance = new MaintenanceCommands(context);
+        this.copy = new CopyCommand(context);
+        this.functions =
+                new RoutineExecutor(
+                        new SessionRoutineHost(context, compiler, this),
+                        new RoutineSessionState(context));
+    }
+
+    RoutineExecutor routines() {
+        return functions;
+    }
+
+    RunningStatement start(CompiledStatement compiled, @Nullable Object[] arguments) {
+        return switch (compiled.source().statement()) {
+            case PreparableStmt statement when compiled.isPlanned() ->
+                    query(compiled, statement, arguments);
+            case SessionStmt statement -> session(compiled, statement, arguments);
+            case ObjectStmt.DoStmt block ->
+                    placed(
+                            compiled,
+                            block.args(),
+                            () -> new DoCommand(context, functions).run(block));
+            case ObjectStmt.CreateFunctionStmt function ->
+                    placed(compiled, function.options(), () -> define(compiled));
+            case PreparableStmt _, TableStmt _, ObjectStmt _, RoleStmt _ -> define(compiled);
+            case Statement.UnsupportedStmt(String what) -> throw SqlException.unsupported(what);
+        };
+    }
+
+    private static RunningStatement placed(
+            CompiledStatement compiled, List<DefElem> options, Supplier<RunningStatement> code) {
+        try {
+            return code.get();
+        } catch (SqlException e) {
+            throw BodyLocations.placed(e, options, compiled.source());
+        }
+    }
+
+    private RunningStatement query(
+            CompiledStatement compiled, PreparableStmt statement, @Nullable Object[] arguments) {
+        var plan = planOf(compiled);
+        context.block.use();
+        if (!plan.isReadOnly()) {
+            context.block.checkWritable(CommandTag.of(statement));
+        }
+        var rows = context.engine().run(plan, arguments, context.work());
+        var tag =
+                switch (statement) {
+                    case PreparableStmt.SelectStmt _ -> "SELECT";
+                    case PreparableStmt.InsertStmt _ -> "INSERT 0";
+                    default -> CommandTag.of(statement);
+                };
+        boolean isCounted = !(statement instanceof PreparableStmt.CallStmt);
+        return new RunningStatement(
+                compiled.columns(), rows, tag, isCounted, RunningStatement.TEXT);
+    }
+
+    private static Engine.Prepared planOf(CompiledStatement compiled) {
+        var plan = compiled.prepared();
+        if (plan == null) {
+            throw new IllegalArgumentException("not planned");
+        }
+        return plan;
+    }
+
+    /// These commands read nothing, but PostgreSQL takes the transaction's snapshot for them.
+    private void fixSnapshot(SessionStmt statement) {
+        boolean takesSnapshot =
+                statement instanceof SessionStmt.DeallocateStmt
+                        || statement instanceof SessionStmt.ClosePortalStmt
+                        || statement instanceof SessionStmt.DiscardStmt
+                        || statement instanceof SessionStmt.LoadStmt
+                        || statement instanceof SessionStmt.PrepareStmt;
+        if (takesSnapshot && context.block.isOpen()) {
+            if (context.block.isSnapshotKept() && !context.block.isSnapshotFixed()) {
+                context.beginStatement(true);
+            }
+            context.block.use();
+        }
+    }
+
+    private RunningStatement session(
+            CompiledStatement compiled, SessionStmt statement, @Nullable Object[] arguments) {
+        fixSnapshot(statement);
+        return switch (statement) {
+            case SessionStmt.TransactionStmt transaction -> transactions.run(transaction);
+            case SessionStmt.VariableSetStmt set -> settings.set(set);
+            case SessionStmt.VariableShowStmt show -> settings.show(show);
+            case SessionStmt.PrepareStmt prepare -> prepared.prepare(prepare, compiled.source());
+            case SessionStmt.ExecuteStmt execute -> prepared.execute(execute, compiled.source());
+            case SessionStmt.DeallocateStmt deallocate -> prepared.deallocate(deallocate);
+            case SessionStmt.DeclareCursorStmt declare ->
+                    cursors.declare(declare, compiled, arguments, this);
+            case SessionStmt.FetchStmt fetch -> cursors.fetch(fetch);
+            case SessionStmt.ClosePortalStmt close -> cursors.close(close);
+            case SessionStmt.ExplainStmt plan -> explain.run(plan, compiled, arguments);
+            case SessionStmt.ListenStmt listen -> {
+                context.listening.listen(listen.conditionname());
+                yield RunningStatement.done("LISTEN");
+            }
+            case SessionStmt.UnlistenStmt unlisten -> {
+                context.listening.unlisten(unlisten.conditionname());
+                yield RunningStatement.done("UNLISTEN");
+            }
+            case SessionStmt.NotifyStmt notify -> {
+                context.block.checkNotStandby("NOTIFY");
+                var payload = notify.payload();
+                context.listening.send(notify.conditionname(), payload == null ? "" : payload);
+                yield RunningStatement.done("NOTIFY");
+            }
+            case SessionStmt.DiscardStmt discard -> maintenance.discard(discard);
+            case SessionStmt.LockStmt lock -> new LockCommand(context).run(lock);
+            case SessionStmt.ConstraintsSetStmt set -> maintenance.setConstraints(set);
+            case SessionStmt.WaitStmt wait -> new WaitCommand(context).run(wait);
+            case SessionStmt.CheckPointStmt _ -> maintenance.checkpoint();
+            case SessionStmt.LoadStmt load -> maintenance.load(load.filename());
+            case SessionStmt.CopyStmt copying -> copy.run(copying, compiled);
+            case SessionStmt.VacuumStmt vacuum -> {
+                if (vacuum.isVacuumcmd()) {
+                    checkAlone("VACUUM");
+                }
+                yield define(compiled);
+            }
+            case SessionStmt.ReindexStmt _, SessionStmt.ClusterStmt _ -> define(compiled);
+            case SessionStmt.AlterSystemStmt _ -> {
+                checkAlone("ALTER SYSTEM");
+                yield define(compiled);
+            }
+        };
+    }
+
+    /// What the DDL does; it writes, and later statements see another catalog.
+    private RunningStatement define(CompiledStatement compiled) {
+        var statement = compiled.source().statement();
+        var tag = CommandTag.of(statement);
+        if (mustBeAlone(statement)) {
+            checkAlone(tag);
+        }
+        if (!context.block.isStandby() || !TemporarySchema.isAllThatChanges(context, statement)) {
+            checkMayDefine(statement, tag);
+        }
+        context.beginStatement(true);
+        context.block.use();
+        long rows;
+        try {
+            rows = context.engine().define(definition(compiled.source()), context.work());
+        } finally {
+            context.env.forgetCatalog();
+        }
+        return RunningStatement.done(rows < 0 ? tag : "SELECT " + rows);
+    }
+
+    private void checkMayDefine(Statement statement, String tag) {
+        if (statement instanceof SessionStmt) {
+            context.block.checkNotStandby(tag);
+        } else {
+            context.block.checkWritable(tag);
+        }
+    }
+
+    /// SELECT INTO makes a table of its query.
+    private static StatementSource definition(StatementSource source) {
+        if (!(source.statement() instanceof PreparableStmt.SelectStmt select)
+                || select.into() == null) {
+            return source;
+        }
+        var create =
+                new TableStmt.CreateTableAsStmt(
+                        select.withoutInto(), select.into(), ObjectType.TABLE, true, false);
+        return new StatementSource(
+                source.text(), new RawStmt(create, source.raw().from(), source.raw().to()));
+    }
+
+    private static boolean mustBeAlone(Statement statement) {
+        return switch (statement) {
+            case ObjectStmt.CreatedbStmt _, ObjectStmt.DropdbStmt _ -> true;
+            case TableStmt.IndexStmt index -> index.concurrent();
+            case ObjectStmt.DropStmt drop -> drop.concurrent();
+            default -> false;
+        };
+    }
+
+    private void checkAlone(String tag) {
+        if (context.block.isOpen() || context.isOneOfMany) {
+            throw new SqlException(
+                    SqlState.ACTIVE_SQL_TRANSACTION,
+                    tag + " cannot run inside a transaction block");
+        }
+    }
+}

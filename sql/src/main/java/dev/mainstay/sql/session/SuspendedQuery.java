@@ -1,0 +1,96 @@
+package dev.mainstay.sql.session;
+
+import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.type.ValueSize;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of a query between which other statements run: read a batch at a time, each in the view
+/// that the query began with.
+final class SuspendedQuery implements Rows {
+
+    private static final int BATCH = 1000;
+    private static final long BATCH_BYTES = 1 << 20;
+
+    private final Rows source;
+    private final Transaction transaction;
+    private final List<@Nullable Object[]> batch = new ArrayList<>();
+    private int next;
+    private Transaction.@Nullable Snapshot view;
+    private boolean isOver;
+
+    private SuspendedQuery(Rows source, Transaction transaction) {
+        this.source = source;
+        this.transaction = transaction;
+    }
+
+    static SuspendedQuery of(Rows source, Transaction transaction) {
+        var kept = new SuspendedQuery(source, transaction);
+        kept.fill(BATCH);
+        if (!kept.isOver) {
+            kept.view = transaction.snapshot();
+        }
+        return kept;
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    /// The transaction is about to end, and the code goes on.
+    void readAll() {
+        while (!isOver && view != null) {
+            var present = transaction.enter();
+            try {
+                transaction.resume(view);
+                fill(Integer.MAX_VALUE);
+            } finally {
+                transaction.leave(present);
+            }
+        }
+    }
+
+    /// Reads rows behind those that are still here, until there are so many.
+    private void fill(int count) {
+        batch.subList(0, next).clear();
+        next = 0;
+        long bytes = 0;
+        while (batch.size() < count && (bytes < BATCH_BYTES || count > BATCH)) {
+            var row = source.next();
+            if (row == null) {
+                isOver = true;
+                source.close();
+                return;
+            }
+            batch.add(row.clone());
+            bytes += ValueSize.of(row);
+        }
+    }
+
+    @Override
+    public @Nullable Object @Nullable [] next() {
+        if (next == batch.size() && !isOver && view != null) {
+            var present = transaction.enter();
+            try {
+                transaction.resume(view);
+                fill(BATCH);
+            } finally {
+                transaction.leave(present);
+            }
+        }
+        return next < batch.size() ? batch.get(next++) : null;
+    }
+
+    @Override
+    public void rewind() {
+        throw new IllegalStateException("rows are read once");
+    }
+
+    @Override
+    public void close() {
+        isOver = true;
+        source.close();
+    }
+}

@@ -1,0 +1,114 @@
+package dev.mainstay.sql.setting;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.time.DateTimeException;
+
+/// What PostgreSQL checks of a text beyond its type, and how it then writes it.
+final class SettingChecks {
+
+    private SettingChecks() {}
+
+    /// @param name the parameter as the user wrote it
+    /// @param present its value until now
+    static String check(Setting setting, String name, String value, String present) {
+        return switch (setting.name()) {
+            case "DateStyle" -> DateStyles.read(setting.name(), value, present);
+            case "TimeZone", "log_timezone" -> zone(setting, value);
+            case "ha.min_lsn" -> position(name, value);
+            case "synchronous_standby_names" -> {
+                StandbyNames.parse(value);
+                yield value;
+            }
+            case "client_encoding" -> encoding(name, value);
+            case "application_name", "cluster_name" -> printable(value);
+            case "search_path" -> list(name, value);
+            case "default_with_oids" -> withoutOids(value);
+            case "default_tablespace" -> tablespace(name, value);
+            case "default_table_access_method" -> accessMethod(name, value);
+            case "lc_messages", "lc_monetary", "lc_numeric", "lc_time" -> locale(name, value);
+            default -> value;
+        };
+    }
+
+    private static String zone(Setting setting, String value) {
+        try {
+            var zone = TimeZones.canonical(value);
+            if (zone != null) {
+                return zone;
+            }
+        } catch (DateTimeException e) {
+            throw SettingValueParser.wrong(setting.name(), value)
+                    .withDetail(String.valueOf(e.getMessage()));
+        }
+        throw SettingValueParser.wrong(setting.name(), value);
+    }
+
+    private static String position(String name, String value) {
+        try {
+            return LsnSetting.show(LsnSetting.parse(value));
+        } catch (SqlException e) {
+            throw SettingValueParser.wrong(name, value);
+        }
+    }
+
+    private static String encoding(String name, String value) {
+        var canonical = ClientEncodings.canonical(value);
+        if (canonical == null) {
+            throw SettingValueParser.wrong(name, value);
+        }
+        return canonical;
+    }
+
+    /// Others than printable ASCII become question marks, one a byte.
+    private static String printable(String value) {
+        var clean = new StringBuilder();
+        value.codePoints()
+                .forEach(c -> {
+                    if (c >= 32 && c < 127) {
+                        clean.appendCodePoint(c);
+                    } else {
+                        clean.repeat('?', c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0x10000 ? 3 : 4);
+                    }
+                });
+        return clean.toString();
+    }
+
+    private static String list(String name, String value) {
+        if (NameList.parse(value) == null) {
+            throw SettingValueParser.wrong(name, value).withDetail("List syntax is invalid.");
+        }
+        return value;
+    }
+
+    private static String withoutOids(String value) {
+        if (!Boolean.FALSE.equals(SettingValueParser.truth(value))) {
+            throw new SqlException(
+                    SqlState.FEATURE_NOT_SUPPORTED, "tables declared WITH OIDS are not supported");
+        }
+        return "off";
+    }
+
+    private static String tablespace(String name, String value) {
+        if (value.isEmpty() || value.equals("pg_default") || value.equals("pg_global")) {
+            return value;
+        }
+        throw SettingValueParser.wrong(name, value)
+                .withDetail("Tablespace \"" + value + "\" does not exist.");
+    }
+
+    private static String accessMethod(String name, String value) {
+        if (value.equals("heap")) {
+            return value;
+        }
+        throw SettingValueParser.wrong(name, value)
+                .withDetail("Table access method \"" + value + "\" does not exist.");
+    }
+
+    private static String locale(String name, String value) {
+        return switch (value) {
+            case "", "C", "POSIX", "C.UTF-8", "C.utf8", "en_US.UTF-8", "en_US.utf8" -> value;
+            default -> throw SettingValueParser.wrong(name, value);
+        };
+    }
+}

@@ -1,0 +1,125 @@
+package dev.mainstay.sql.setting;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
+
+/// Sizes and times with their units, as `1.5GB` or `90s`.
+final class SettingUnits {
+
+    static final String MEMORY_HINT =
+            "Valid units for this parameter are \"B\", \"kB\", \"MB\", \"GB\", and \"TB\".";
+    static final String TIME_HINT =
+            "Valid units for this parameter are \"us\", \"ms\", \"s\", \"min\", \"h\", and \"d\".";
+
+    private static final String[] MEMORY = {"TB", "GB", "MB", "kB", "B"};
+    private static final double[] MEMORY_BYTES = {0x1p40, 0x1p30, 0x1p20, 0x1p10, 1};
+    private static final String[] TIME = {"d", "h", "min", "s", "ms", "us"};
+    private static final double[] TIME_MICROS = {86_400e6, 3_600e6, 60e6, 1e6, 1e3, 1};
+
+    private SettingUnits() {}
+
+    static boolean isMemory(String base) {
+        return base.endsWith("B");
+    }
+
+    /// How many base units one `unit` is, or NaN if there is no such unit.
+    private static double factor(String unit, String base) {
+        var names = isMemory(base) ? MEMORY : TIME;
+        var sizes = isMemory(base) ? MEMORY_BYTES : TIME_MICROS;
+        for (int i = 0; i < names.length; i++) {
+            if (names[i].equals(unit)) {
+                return sizes[i] / size(base);
+            }
+        }
+        return Double.NaN;
+    }
+
+    private static double size(String base) {
+        if (base.equals("8kB")) {
+            return 8192;
+        }
+        var names = isMemory(base) ? MEMORY : TIME;
+        var sizes = isMemory(base) ? MEMORY_BYTES : TIME_MICROS;
+        for (int i = 0; i < names.length; i++) {
+            if (names[i].equals(base)) {
+                return sizes[i];
+            }
+        }
+        throw new IllegalArgumentException(base);
+    }
+
+    /// A number of `unit` in base units, or null if there is no such unit. A broken number is
+    /// rounded to the next smaller unit: 30.1GB is a whole number of megabytes.
+    static @Nullable Double toBase(double number, String unit, String base) {
+        double factor = factor(unit, base);
+        if (Double.isNaN(factor)) {
+            return null;
+        }
+        double value = number * factor;
+        if (value == Math.rint(value)) {
+            return value;
+        }
+        var names = isMemory(base) ? MEMORY : TIME;
+        for (int i = 0; i + 1 < names.length; i++) {
+            if (names[i].equals(unit)) {
+                double smaller = factor(names[i + 1], base);
+                return smaller > 1 ? Math.rint(value / smaller) * smaller : value;
+            }
+        }
+        return value;
+    }
+
+    static String show(long value, String base) {
+        if (value <= 0) {
+            return value == 0 ? "0" : Long.toString(value);
+        }
+        var names = isMemory(base) ? MEMORY : TIME;
+        for (var name : names) {
+            double factor = factor(name, base);
+            if (factor <= 1 || value % (long) factor == 0) {
+                return (long) Math.rint(value / factor) + name;
+            }
+        }
+        return Long.toString(value);
+    }
+
+    static String show(double value, String base) {
+        if (value <= 0) {
+            return number(value);
+        }
+        var names = isMemory(base) ? MEMORY : TIME;
+        for (var name : names) {
+            double shown = value / factor(name, base);
+            if (shown > 0 && Math.abs(Math.rint(shown) / shown - 1) <= 1e-8) {
+                return number(shown) + name;
+            }
+        }
+        return number(value) + base;
+    }
+
+    /// Six significant digits, as C's `%g`.
+    static String number(double value) {
+        if (value == 0 || Double.isNaN(value) || Double.isInfinite(value)) {
+            return value == 0 ? "0" : Double.toString(value);
+        }
+        var rounded =
+                new BigDecimal(value)
+                        .round(new MathContext(6, RoundingMode.HALF_EVEN))
+                        .stripTrailingZeros();
+        int exponent = rounded.precision() - rounded.scale() - 1;
+        if (exponent >= -4 && exponent < 6) {
+            return rounded.toPlainString();
+        }
+        var digits = rounded.unscaledValue().abs().toString();
+        var text = new StringBuilder(value < 0 ? "-" : "").append(digits.charAt(0));
+        if (digits.length() > 1) {
+            text.append('.').append(digits, 1, digits.length());
+        }
+        text.append('e').append(exponent < 0 ? '-' : '+');
+        return text.append(Math.abs(exponent) < 10 ? "0" : "")
+                .append(Math.abs(exponent))
+                .toString();
+    }
+}

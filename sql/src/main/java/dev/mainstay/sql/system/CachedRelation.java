@@ -1,0 +1,126 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.memory.CacheBudget;
+import dev.mainstay.sql.memory.DeepSize;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/// A relation whose rows follow from the catalog alone, kept as long as that does not change and
+/// the [CacheBudget] has room.
+///
+/// A few readers who know a key get their rows made for them: between two changes, that is less
+/// work.
+final class CachedRelation implements SystemScan.Table {
+
+    private static final int READERS_WITH_KEY = 8;
+
+    /// What a row takes in the list of all rows, and in the indexes that readers ask for.
+    private static final int INDEXED_ROW_BYTES = 160;
+
+    private static final int MEASURED_OBJECTS_MAX = 10_000;
+
+    private final String name;
+    private final SystemScan.Table source;
+
+    CachedRelation(String name, SystemScan.Table source) {
+        this.name = name;
+        this.source = source;
+    }
+
+    /// Of one state of the catalog.
+    private static final class Kept {
+        final AtomicInteger readers = new AtomicInteger();
+
+        /// Both volatile: written by any reader that has made the rows.
+        volatile CacheBudget.@Nullable Slot<Rows> rows;
+
+        volatile boolean isTooLarge;
+    }
+
+    /// @param byKey by attribute and value, where somebody asked for it
+    private record Rows(
+            List<@Nullable Object[]> all,
+            Map<Integer, Map<Object, List<@Nullable Object[]>>> byKey) {
+
+        List<@Nullable Object[]> find(int attribute, Object value) {
+            return byKey.computeIfAbsent(attribute, this::index).getOrDefault(value, List.of());
+        }
+
+        private Map<Object, List<@Nullable Object[]>> index(int attribute) {
+            var index = new HashMap<Object, List<@Nullable Object[]>>();
+            for (@Nullable Object[] row : all) {
+                var key = row[attribute - 1];
+                if (key != null) {
+                    index.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(row);
+                }
+            }
+            return index;
+        }
+    }
+
+    @Override
+    public void read(SystemScan request) {
+        var kept = (Kept) request.catalog().derived().computeIfAbsent(name, _ -> new Kept());
+        var known = kept.rows;
+        var rows = known == null ? null : known.value();
+        if (rows == null) {
+            if (kept.isTooLarge
+                    || (!request.pins().isEmpty()
+                            && kept.readers.incrementAndGet() <= READERS_WITH_KEY)) {
+                source.read(request);
+                return;
+            }
+            var all = new ArrayList<@Nullable Object[]>();
+            source.read(new SystemScan(Map.of(), request.env(), all::add));
+            rows = new Rows(all, new ConcurrentHashMap<>());
+            long bytes = bytes(all);
+            kept.isTooLarge = bytes > CacheBudget.OF_CATALOGS.valueBytesMax();
+            kept.rows = CacheBudget.OF_CATALOGS.keep(rows, bytes);
+        }
+        found(rows, request).forEach(request.rows());
+    }
+
+    private static long bytes(List<@Nullable Object[]> rows) {
+        long bytes = 0;
+        for (@Nullable Object[] row : rows) {
+            bytes +=
+                    INDEXED_ROW_BYTES
+                            + DeepSize.of(row, part -> part instanceof PgType, MEASURED_OBJECTS_MAX)
+                                    .bytes();
+        }
+        return bytes;
+    }
+
+    private List<@Nullable Object[]> found(Rows rows, SystemScan request) {
+        var best = rows.all;
+        for (var pin : request.pins().entrySet()) {
+            var value = pin.getValue();
+            if (value == null) {
+                return List.of();
+            }
+            if (isKey(request, pin.getKey())) {
+                var found = rows.find(pin.getKey(), value);
+                best = found.size() < best.size() ? found : best;
+            }
+        }
+        return best;
+    }
+
+    /// Other types have equal values that are different objects, as numbers of two widths.
+    private boolean isKey(SystemScan request, int attribute) {
+        var relation = request.catalog().relation(BuiltInObjects.PG_CATALOG, name);
+        if (relation == null) {
+            return false;
+        }
+        int type = relation.column(attribute).type();
+        return type == Oids.OID || type == Oids.NAME;
+    }
+}

@@ -1,0 +1,19 @@
+package dev.mainstay.sql.system;
+
+/// Oids of things that PostgreSQL lists as objects and that are parts of a relation here: a
+/// column's default, a view's rule. They never meet those that are given out one by one.
+final class DerivedOids {
+
+    private static final int COLUMNS_MAX = 1_600;
+    private static final int UPPER_HALF = 0x8000_0000;
+
+    private DerivedOids() {}
+
+    static int columnDefault(int relation, int column) {
+        return UPPER_HALF | (relation * (COLUMNS_MAX + 1) + column);
+    }
+
+    static int rule(int view) {
+        return columnDefault(view, 0);
+    }
+}

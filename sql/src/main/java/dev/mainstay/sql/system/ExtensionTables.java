@@ -1,0 +1,152 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.type.PgArray;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What extensions there are, and the functions that are there with them.
+final class ExtensionTables {
+
+    private ExtensionTables() {}
+
+    /// The objects that belong to the extension `mainstay`.
+    static void dependencies(SystemScan request) {
+        dependency(request, BuiltInObjects.CLASS_NAMESPACE, BuiltInObjects.HA);
+        for (var relation : request.catalog().relations()) {
+            if (relation.namespace() == BuiltInObjects.HA) {
+                dependency(request, BuiltInObjects.CLASS_RELATION, relation.oid());
+            }
+        }
+        // The class of this name below is the table of them.
+        for (var function : BuiltInProcedures.all()) {
+            if (function.namespace() == BuiltInObjects.HA) {
+                dependency(request, BuiltInObjects.CLASS_PROCEDURE, function.oid());
+            }
+        }
+    }
+
+    private static void dependency(SystemScan request, int catalog, int object) {
+        if (request.wants(2, object) && request.wants(5, Extensions.OWN.oid())) {
+            request.add(
+                    new SystemRowBuilder(7)
+                            .oid(catalog)
+                            .oid(object)
+                            .int4(0)
+                            .oid(BuiltInObjects.CLASS_EXTENSION)
+                            .oid(Extensions.OWN.oid())
+                            .int4(0)
+                            .letter('e'));
+        }
+    }
+
+    /// The privileges that objects had from the start, so that dumps need not grant them.
+    static void firstPrivileges(SystemScan request) {
+        for (var object : BuiltInObjects.privileges()) {
+            var texts = Privileges.texts(object, request.catalog());
+            firstPrivileges(request, object.object(), object.catalog(), AclItems.array(texts));
+        }
+        for (var relation : request.catalog().relations()) {
+            if (Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0) {
+                firstPrivileges(
+                        request, relation.oid(), BuiltInObjects.CLASS_RELATION, AclItems.system());
+            }
+        }
+    }
+
+    private static void firstPrivileges(
+            SystemScan request, int object, int catalog, @Nullable PgArray list) {
+        if (request.wants(1, object)) {
+            request.add(
+                    new SystemRowBuilder(5)
+                            .oid(object)
+                            .oid(catalog)
+                            .int4(0)
+                            .letter('i')
+                            .value(list));
+        }
+    }
+
+    static void installed(SystemScan request) {
+        Extensions.installed(request.catalog()).forEach(extension -> installed(request, extension));
+    }
+
+    private static void installed(SystemScan request, Extension extension) {
+        request.add(
+                new SystemRowBuilder(8)
+                        .oid(extension.oid())
+                        .text(extension.name())
+                        .oid(extension.owner())
+                        .oid(extension.namespace())
+                        .flag(false)
+                        .text(extension.version())
+                        .nulls(2));
+    }
+
+    private static boolean isInstalled(SystemScan request, Extensions.Available available) {
+        return Extensions.installed(request.catalog()).stream()
+                .anyMatch(extension -> extension.oid() == available.oid());
+    }
+
+    static void available(SystemScan request) {
+        for (var extension : Extensions.all()) {
+            request.add(
+                    new SystemRowBuilder(4)
+                            .text(extension.name())
+                            .text(extension.version())
+                            .text(isInstalled(request, extension) ? extension.version() : null)
+                            .text(extension.comment()));
+        }
+    }
+
+    /// `pg_available_extension_versions`: each extension has one version.
+    static void versions(SystemScan request) {
+        for (var extension : Extensions.all()) {
+            request.add(
+                    new SystemRowBuilder(9)
+                            .text(extension.name())
+                            .text(extension.version())
+                            .flag(isInstalled(request, extension))
+                            .flag(true)
+                            .flag(extension.oid() != BuiltInObjects.STATEMENT_STATISTICS)
+                            .flag(false)
+                            .nulls(2)
+                            .text(extension.comment()));
+        }
+    }
+
+    /// `pg_proc`: what is built in, and what installed extensions bring.
+    static final class Procedures implements SystemScan.Table {
+
+        private static final Map<String, Object> OWNER = Map.of("proowner", SeedRows.OWNER);
+
+        private static final int NAMESPACE = 2;
+
+        private final SeedRows builtIn = new SeedRows("pg_proc", "pg_proc", OWNER);
+        private final SeedRows extensions = new SeedRows("pg_proc", "extension_proc", OWNER);
+
+        @Override
+        public void read(SystemScan request) {
+            builtIn.read(request);
+            extensions.read(
+                    new SystemScan(request.pins(), request.env(), row -> add(request, row)));
+            RoutineRows.read(request);
+        }
+
+        private static void add(SystemScan request, @Nullable Object[] row) {
+            var function = (Long) row[0];
+            var available = function == null ? null : Extensions.of(function.intValue());
+            var installed = available == null ? null : request.catalog().extension(available.oid());
+            if (installed != null) {
+                @Nullable Object[] placed = row.clone();
+                placed[NAMESPACE] = (long) installed.namespace();
+                request.rows().accept(placed);
+            }
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Index;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The names of an index's columns: those of the table's, of a function's call the function's, of
+/// other expressions `expr`; numbered where one is taken.
+public final class IndexColumns {
+
+    private IndexColumns() {}
+
+    public static List<String> names(Relation table, Index index) {
+        var names = new ArrayList<String>();
+        for (var part : index.parts()) {
+            var expression = part.expression();
+            names.add(
+                    free(
+                            expression == null
+                                    ? table.column(part.column()).name()
+                                    : ofExpression(expression),
+                            names));
+        }
+        for (int included : index.included()) {
+            names.add(free(table.column(included).name(), names));
+        }
+        return names;
+    }
+
+    /// @param expression SQL, as `lower(email)`
+    private static String ofExpression(String expression) {
+        int end = 0;
+        int start = 0;
+        while (end < expression.length() && isNamePart(expression.charAt(end))) {
+            if (expression.charAt(end) == '.') {
+                start = end + 1;
+            }
+            end++;
+        }
+        boolean isCall =
+                end > start
+                        && end < expression.length()
+                        && expression.charAt(end) == '('
+                        && expression.endsWith(")");
+        return isCall
+                ? expression.substring(start, end).toLowerCase(java.util.Locale.ROOT)
+                : "expr";
+    }
+
+    private static boolean isNamePart(char c) {
+        return Character.isLetterOrDigit(c) || c == '_' || c == '.';
+    }
+
+    private static String free(String name, List<String> taken) {
+        var candidate = name;
+        for (int i = 1; taken.contains(candidate); i++) {
+            candidate = name + i;
+        }
+        return candidate;
+    }
+}

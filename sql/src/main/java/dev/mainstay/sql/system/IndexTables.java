@@ -1,0 +1,173 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.Oids;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/// `pg_index` and `pg_constraint`.
+final class IndexTables {
+
+    private IndexTables() {}
+
+    static void indexes(SystemScan request) {
+        var pinned = request.oid(1);
+        if (pinned != null) {
+            var table = request.catalog().tableOfIndex(pinned);
+            var index = table == null ? null : table.index(pinned);
+            if (table != null && index != null) {
+                index(request, table, index);
+            }
+            return;
+        }
+        RelationTables.each(
+                request,
+                2,
+                (table, _) -> table.indexes().forEach(index -> index(request, table, index)));
+    }
+
+    private static void index(SystemScan request, Relation table, Index index) {
+        var keys = new ArrayList<>(index.parts().stream().map(Part::column).toList());
+        keys.addAll(index.included());
+        var expressions =
+                index.parts().stream()
+                        .map(Part::expression)
+                        .filter(Objects::nonNull)
+                        .collect(Collectors.joining(", "));
+        boolean isImmediate =
+                table.constraints().stream()
+                        .noneMatch(c -> c.index() == index.oid() && c.isDeferrable());
+        request.add(
+                new SystemRowBuilder(21)
+                        .oid(index.oid())
+                        .oid(table.oid())
+                        .int2(keys.size())
+                        .int2(index.parts().size())
+                        .flag(index.isUnique())
+                        .flag(!index.areNullsDistinct())
+                        .flag(index.isPrimary())
+                        .flag(false)
+                        .flag(isImmediate)
+                        .flag(false)
+                        .flag(index.isValid())
+                        .flag(false)
+                        .flag(index.isReady())
+                        .flag(true)
+                        .flag(false)
+                        .int2Vector(keys)
+                        .oidVector(index.parts().stream().map(Part::collation).toList())
+                        .oidVector(index.parts().stream().map(Part::operatorClass).toList())
+                        .int2Vector(index.parts().stream().map(IndexTables::option).toList())
+                        .text(expressions.isEmpty() ? null : expressions)
+                        .text(index.predicate()));
+    }
+
+    private static int option(Part part) {
+        return (part.isDescending() ? 1 : 0) | (part.areNullsFirst() ? 2 : 0);
+    }
+
+    static void constraints(SystemScan request) {
+        RelationTables.each(
+                request,
+                8,
+                (relation, _) ->
+                        relation.constraints().stream()
+                                .filter(constraint -> request.wants(1, constraint.oid()))
+                                .forEach(constraint -> constraint(request, relation, constraint)));
+        if (request.oid(8) == null || Objects.equals(request.oid(8), 0)) {
+            for (var object : request.catalog().objects()) {
+                if (object instanceof UserType type && request.wants(9, type.oid())) {
+                    type.checks().forEach(check -> ofDomain(request, type, check));
+                }
+            }
+        }
+    }
+
+    private static void constraint(SystemScan request, Relation relation, Constraint constraint) {
+        var foreign = constraint.foreign();
+        var cells =
+                new SystemRowBuilder(26)
+                        .oid(constraint.oid())
+                        .text(constraint.name())
+                        .oid(relation.namespace())
+                        .letter(constraint.kind().letter())
+                        .flag(constraint.isDeferrable())
+                        .flag(constraint.isDeferred())
+                        .flag(constraint.isValidated())
+                        .oid(relation.oid())
+                        .oid(0)
+                        .oid(constraint.index())
+                        .oid(0)
+                        .oid(foreign == null ? 0 : foreign.table())
+                        .letter(foreign == null ? ' ' : foreign.onUpdate().letter())
+                        .letter(foreign == null ? ' ' : foreign.onDelete().letter())
+                        .letter(foreign == null ? ' ' : foreign.match().letter())
+                        .flag(true)
+                        .int4(0)
+                        .flag(constraint.kind() != ConstraintKind.CHECK || constraint.isNoInherit())
+                        .int2Array(constraint.columns());
+        if (foreign == null) {
+            cells.nulls(6);
+        } else {
+            var operators = operators(request, relation, constraint);
+            cells.int2Array(foreign.columns())
+                    .oidArray(operators)
+                    .oidArray(operators)
+                    .oidArray(operators)
+                    .int2Array(foreign.setColumns())
+                    .nulls(1);
+        }
+        request.add(cells.text(constraint.expression()));
+    }
+
+    /// The equality of each pair of columns.
+    private static List<Integer> operators(
+            SystemScan request, Relation relation, Constraint constraint) {
+        var operators = new ArrayList<Integer>();
+        for (int number : constraint.columns()) {
+            int type = relation.column(number).type();
+            var known = request.catalog().type(type);
+            int base = known != null && known.kind() == TypeKind.DOMAIN ? known.base() : type;
+            int compared = base == Oids.VARCHAR ? Oids.TEXT : base;
+            var equality = BuiltInOperators.exact("=", compared, compared);
+            operators.add(equality == null ? 0 : equality.oid());
+        }
+        return operators;
+    }
+
+    private static void ofDomain(SystemScan request, UserType type, UserType.Check check) {
+        if (request.wants(1, check.oid())) {
+            request.add(
+                    new SystemRowBuilder(26)
+                            .oid(check.oid())
+                            .text(check.name())
+                            .oid(type.namespace())
+                            .letter('c')
+                            .flag(false)
+                            .flag(false)
+                            .flag(check.isValidated())
+                            .oid(0)
+                            .oid(type.oid())
+                            .oid(0)
+                            .oid(0)
+                            .oid(0)
+                            .letter(' ')
+                            .letter(' ')
+                            .letter(' ')
+                            .flag(true)
+                            .int4(0)
+                            .flag(false)
+                            .nulls(7)
+                            .text(check.expression()));
+        }
+    }
+}

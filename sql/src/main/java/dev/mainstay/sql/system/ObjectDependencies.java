@@ -1,0 +1,296 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.CatalogObject;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Extension;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Column;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.Relation.Reference;
+import dev.mainstay.sql.catalog.Routine;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.function.Extensions;
+import dev.mainstay.sql.kind.DependencyType;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.kind.TypeKind;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What depends on what, as `pg_depend` lists it, computed from the descriptors. DROP goes by it
+/// too.
+public final class ObjectDependencies {
+
+    /// The catalogs of defaults and of views' rules.
+    public static final int CLASS_DEFAULT = 2604;
+
+    public static final int CLASS_RULE = 2618;
+
+    public record Edge(ObjectAddress dependent, ObjectAddress on, DependencyType type) {}
+
+    private final CatalogView catalog;
+    private final List<Edge> edges = new ArrayList<>();
+
+    private ObjectDependencies(CatalogView catalog) {
+        this.catalog = catalog;
+    }
+
+    /// All of them but those of built-in objects, which nobody can drop.
+    public static List<Edge> of(CatalogView catalog) {
+        var found = new ObjectDependencies(catalog);
+        catalog.objects().forEach(found::addObject);
+        return found.edges;
+    }
+
+    /// Those that begin at one object or its parts.
+    public static List<Edge> of(CatalogObject object, CatalogView catalog) {
+        var found = new ObjectDependencies(catalog);
+        found.addObject(object);
+        return found.edges;
+    }
+
+    private void addObject(CatalogObject object) {
+        switch (object) {
+            case Relation relation -> add(relation);
+            case UserType type -> add(type);
+            case Routine routine -> add(routine);
+            case Extension extension -> add(extension);
+            default -> {}
+        }
+    }
+
+    public static ObjectAddress relation(int oid, int column) {
+        return new ObjectAddress(BuiltInObjects.CLASS_RELATION, oid, column);
+    }
+
+    private static ObjectAddress type(int oid) {
+        return new ObjectAddress(BuiltInObjects.CLASS_TYPE, oid, 0);
+    }
+
+    private static boolean isUsers(int oid) {
+        return Integer.compareUnsigned(oid, CatalogKeys.FIRST_OID) >= 0;
+    }
+
+    private void add(ObjectAddress dependent, ObjectAddress on, DependencyType type) {
+        edges.add(new Edge(dependent, on, type));
+    }
+
+    private void inNamespace(ObjectAddress dependent, int namespace) {
+        add(
+                dependent,
+                new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, namespace, 0),
+                DependencyType.NORMAL);
+    }
+
+    private void onType(ObjectAddress dependent, int type) {
+        var used = catalog.type(type);
+        if (used == null || !isUsers(type)) {
+            return;
+        }
+        // An array depends on its element; users know only that one.
+        add(dependent, type(used.isArray() ? used.element() : type), DependencyType.NORMAL);
+    }
+
+    private void add(Extension extension) {
+        var self = new ObjectAddress(BuiltInObjects.CLASS_EXTENSION, extension.oid(), 0);
+        inNamespace(self, extension.namespace());
+        for (int function : Extensions.functions(extension.oid())) {
+            add(
+                    new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, function, 0),
+                    self,
+                    DependencyType.EXTENSION);
+        }
+    }
+
+    private void add(Routine routine) {
+        var self = procedure(routine.oid());
+        inNamespace(self, routine.namespace());
+        for (var reference : routine.references()) {
+            add(
+                    self,
+                    new ObjectAddress(reference.catalog(), reference.object(), reference.column()),
+                    DependencyType.NORMAL);
+        }
+    }
+
+    public static ObjectAddress procedure(int oid) {
+        return new ObjectAddress(BuiltInObjects.CLASS_PROCEDURE, oid, 0);
+    }
+
+    private void add(UserType type) {
+        var self = type(type.oid());
+        inNamespace(self, type.namespace());
+        add(type(type.array()), self, DependencyType.INTERNAL);
+        if (type.kind() == TypeKind.DOMAIN) {
+            onType(self, type.base());
+        }
+        for (var check : type.checks()) {
+            add(
+                    new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, check.oid(), 0),
+                    self,
+                    DependencyType.AUTO);
+        }
+        for (var reference : type.references()) {
+            int check = reference.dependent();
+            add(
+                    check == 0
+                            ? self
+                            : new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, check, 0),
+                    new ObjectAddress(reference.catalog(), reference.object(), reference.column()),
+                    DependencyType.NORMAL);
+        }
+    }
+
+    private void add(Relation relation) {
+        var self = relation(relation.oid(), 0);
+        if (relation.kind() == RelationKind.COMPOSITE_TYPE) {
+            add(self, type(relation.rowType()), DependencyType.INTERNAL);
+            inNamespace(type(relation.rowType()), relation.namespace());
+        } else {
+            inNamespace(self, relation.namespace());
+            if (relation.rowType() != 0) {
+                add(type(relation.rowType()), self, DependencyType.INTERNAL);
+            }
+        }
+        if (relation.rowArrayType() != 0) {
+            add(type(relation.rowArrayType()), type(relation.rowType()), DependencyType.INTERNAL);
+        }
+        var sequence = relation.sequence();
+        if (sequence != null && sequence.ownerTable() != 0) {
+            var owner = relation(sequence.ownerTable(), sequence.ownerColumn());
+            add(self, owner, sequence.isIdentity() ? DependencyType.INTERNAL : DependencyType.AUTO);
+        }
+        if (relation.definition() != null) {
+            add(rule(relation), self, DependencyType.INTERNAL);
+        }
+        relation.columns().forEach(column -> add(relation, column));
+        relation.constraints().forEach(constraint -> add(relation, constraint));
+        relation.indexes().forEach(index -> add(relation, index));
+        for (var trigger : relation.triggers()) {
+            var dependent = new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
+            add(dependent, self, DependencyType.AUTO);
+            if (!trigger.isForChanges()) {
+                add(dependent, procedure(trigger.function()), DependencyType.NORMAL);
+            }
+        }
+        relation.references().forEach(reference -> add(relation, reference));
+    }
+
+    private void add(Relation relation, Column column) {
+        if (column.isDropped()) {
+            return;
+        }
+        onType(relation(relation.oid(), column.number()), column.type());
+        if (column.defaultText() != null) {
+            add(
+                    columnDefault(relation, column.number()),
+                    relation(relation.oid(), column.number()),
+                    column.isGenerated() ? DependencyType.INTERNAL : DependencyType.AUTO);
+        }
+    }
+
+    /// The default of a column as an object of its own.
+    public static ObjectAddress columnDefault(Relation relation, int column) {
+        int oid = DerivedOids.columnDefault(relation.oid(), column);
+        return new ObjectAddress(CLASS_DEFAULT, oid, 0);
+    }
+
+    /// What makes a view one.
+    public static ObjectAddress rule(Relation view) {
+        return new ObjectAddress(CLASS_RULE, DerivedOids.rule(view.oid()), 0);
+    }
+
+    private void add(Relation relation, Constraint constraint) {
+        var self = new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0);
+        for (int column : constraint.columns()) {
+            add(self, relation(relation.oid(), column), DependencyType.AUTO);
+        }
+        if (constraint.columns().isEmpty()) {
+            add(self, relation(relation.oid(), 0), DependencyType.AUTO);
+        }
+        var foreign = constraint.foreign();
+        if (foreign != null) {
+            for (int column : foreign.columns()) {
+                add(self, relation(foreign.table(), column), DependencyType.NORMAL);
+            }
+            add(self, relation(constraint.index(), 0), DependencyType.NORMAL);
+        }
+    }
+
+    private void add(Relation relation, Index index) {
+        var self = relation(index.oid(), 0);
+        for (var constraint : relation.constraints()) {
+            if (constraint.foreign() == null && constraint.index() == index.oid()) {
+                add(
+                        self,
+                        new ObjectAddress(BuiltInObjects.CLASS_CONSTRAINT, constraint.oid(), 0),
+                        DependencyType.INTERNAL);
+                return;
+            }
+        }
+        boolean hasColumn = false;
+        for (var part : index.parts()) {
+            if (part.column() != 0) {
+                add(self, relation(relation.oid(), part.column()), DependencyType.AUTO);
+                hasColumn = true;
+            }
+        }
+        for (int column : index.included()) {
+            add(self, relation(relation.oid(), column), DependencyType.AUTO);
+        }
+        if (!hasColumn) {
+            add(self, relation(relation.oid(), 0), DependencyType.AUTO);
+        }
+    }
+
+    private void add(Relation relation, Reference reference) {
+        int dependent = reference.dependent();
+        var self =
+                dependent == 0
+                        ? rule(relation)
+                        : dependent <= relation.columns().size()
+                                ? columnDefault(relation, dependent)
+                                : relation.index(dependent) != null
+                                        ? relation(dependent, 0)
+                                        : new ObjectAddress(
+                                                rule(relation, dependent), dependent, 0);
+        // A generated column goes with what it is made of, and says so.
+        boolean isOwnColumn =
+                reference.object() == relation.oid()
+                        && dependent > relation.columns().size()
+                        && self.catalog() != BuiltInObjects.CLASS_TRIGGER;
+        add(
+                self,
+                new ObjectAddress(reference.catalog(), reference.object(), reference.column()),
+                isOwnColumn ? DependencyType.AUTO : DependencyType.NORMAL);
+    }
+
+    /// What a number that is no index's belongs to.
+    private static int rule(Relation relation, int oid) {
+        return relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)
+                ? BuiltInObjects.CLASS_TRIGGER
+                : BuiltInObjects.CLASS_CONSTRAINT;
+    }
+
+    static void read(SystemScan request) {
+        ExtensionTables.dependencies(request);
+        for (var edge : of(request.catalog())) {
+            var self = edge.dependent();
+            var on = edge.on();
+            if (request.wants(2, self.object()) && request.wants(5, on.object())) {
+                request.add(
+                        new SystemRowBuilder(7)
+                                .oid(self.catalog())
+                                .oid(self.object())
+                                .int4(self.column())
+                                .oid(on.catalog())
+                                .oid(on.object())
+                                .int4(on.column())
+                                .letter(edge.type().letter()));
+            }
+        }
+    }
+}

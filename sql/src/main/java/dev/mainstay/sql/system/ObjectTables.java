@@ -1,0 +1,177 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Comment;
+import dev.mainstay.sql.catalog.DefaultGrants;
+import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.RoleMembership;
+import dev.mainstay.sql.catalog.RoleSettings;
+
+/// Schemas, roles, the database, comments, settings.
+final class ObjectTables {
+
+    private static final int UTF8 = 6;
+
+    private ObjectTables() {}
+
+    static void namespaces(SystemScan request) {
+        var catalog = request.catalog();
+        for (var namespace : catalog.namespaces()) {
+            if (request.wants(1, namespace.oid()) && request.wants(2, namespace.name())) {
+                var grants = catalog.grants(BuiltInObjects.CLASS_NAMESPACE, namespace.oid(), 0);
+                request.add(
+                        new SystemRowBuilder(4)
+                                .oid(namespace.oid())
+                                .text(namespace.name())
+                                .oid(namespace.owner())
+                                .value(AclItems.array(Privileges.texts(grants, catalog))));
+            }
+        }
+    }
+
+    static void roles(SystemScan request) {
+        for (Role role : request.catalog().roles()) {
+            if (request.wants(1, role.oid()) && request.wants(2, role.name())) {
+                request.add(
+                        new SystemRowBuilder(12)
+                                .oid(role.oid())
+                                .text(role.name())
+                                .flag(role.isSuperuser())
+                                .flag(role.inherits())
+                                .flag(role.createsRoles())
+                                .flag(role.createsDatabases())
+                                .flag(role.canLogin())
+                                .flag(role.replicates())
+                                .flag(role.bypassesRowSecurity())
+                                .int4(role.connectionLimit())
+                                .text(role.password())
+                                .value(role.validUntil()));
+            }
+        }
+    }
+
+    static void members(SystemScan request) {
+        for (var object : request.catalog().objects()) {
+            if (object instanceof RoleMembership member) {
+                request.add(
+                        new SystemRowBuilder(4)
+                                .oid(member.role())
+                                .oid(member.member())
+                                .oid(member.grantor())
+                                .flag(member.isAdmin()));
+            }
+        }
+    }
+
+    static void databases(SystemScan request) {
+        var catalog = request.catalog();
+        var grants = catalog.grants(BuiltInObjects.CLASS_DATABASE, BuiltInObjects.DATABASE, 0);
+        request.add(
+                new SystemRowBuilder(16)
+                        .oid(BuiltInObjects.DATABASE)
+                        .text(BuiltInObjects.DATABASE_NAME)
+                        .oid(BuiltInObjects.SUPERUSER)
+                        .int4(UTF8)
+                        .letter('c')
+                        .flag(false)
+                        .flag(true)
+                        .int4(-1)
+                        .oid(3)
+                        .oid(1)
+                        .oid(1663)
+                        .text("C.UTF-8")
+                        .text("C.UTF-8")
+                        .nulls(2)
+                        .value(AclItems.array(Privileges.texts(grants, catalog))));
+    }
+
+    static void tablespaces(SystemScan request) {
+        request.add(
+                new SystemRowBuilder(5)
+                        .oid(1663)
+                        .text("pg_default")
+                        .oid(BuiltInObjects.SUPERUSER)
+                        .nulls(2));
+        request.add(
+                new SystemRowBuilder(5)
+                        .oid(1664)
+                        .text("pg_global")
+                        .oid(BuiltInObjects.SUPERUSER)
+                        .nulls(2));
+    }
+
+    private static boolean isShared(Comment comment) {
+        return comment.catalog() == BuiltInObjects.CLASS_ROLE
+                || comment.catalog() == BuiltInObjects.CLASS_DATABASE;
+    }
+
+    static void descriptions(SystemScan request) {
+        var pinned = request.oid(1);
+        if (pinned == null) {
+            BuiltInComments.all().forEach(comment -> description(request, comment));
+        } else {
+            BuiltInComments.of(pinned).forEach(comment -> description(request, comment));
+        }
+        for (var object : request.catalog().objects()) {
+            if (object instanceof Comment comment && !isShared(comment)) {
+                description(request, comment);
+            }
+        }
+    }
+
+    private static void description(SystemScan request, Comment comment) {
+        if (request.wants(1, comment.object()) && request.wants(2, comment.catalog())) {
+            request.add(
+                    new SystemRowBuilder(4)
+                            .oid(comment.object())
+                            .oid(comment.catalog())
+                            .int4(comment.column())
+                            .text(comment.text()));
+        }
+    }
+
+    static void sharedDescriptions(SystemScan request) {
+        for (var object : request.catalog().objects()) {
+            if (object instanceof Comment comment && isShared(comment)) {
+                request.add(
+                        new SystemRowBuilder(3)
+                                .oid(comment.object())
+                                .oid(comment.catalog())
+                                .text(comment.text()));
+            }
+        }
+    }
+
+    static void settings(SystemScan request) {
+        for (var object : request.catalog().objects()) {
+            if (object instanceof RoleSettings settings
+                    && settings.database() != RoleSettings.SYSTEM) {
+                request.add(
+                        new SystemRowBuilder(3)
+                                .oid(settings.database())
+                                .oid(settings.role())
+                                .textArray(RelationTables.options(settings.values())));
+            }
+        }
+    }
+
+    static void defaultGrants(SystemScan request) {
+        var catalog = request.catalog();
+        for (var object : catalog.objects()) {
+            if (object instanceof DefaultGrants grants) {
+                var texts = grants.list().stream().map(g -> Privileges.text(g, catalog)).toList();
+                request.add(
+                        new SystemRowBuilder(5)
+                                .oid(
+                                        DerivedOids.columnDefault(
+                                                grants.role() ^ grants.namespace(),
+                                                grants.letter()))
+                                .oid(grants.role())
+                                .oid(grants.namespace())
+                                .letter(grants.letter())
+                                .value(AclItems.array(texts)));
+            }
+        }
+    }
+}

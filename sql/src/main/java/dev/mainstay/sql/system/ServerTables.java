@@ -1,0 +1,134 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.service.ServerRows;
+import dev.mainstay.sql.setting.SettingList;
+import dev.mainstay.sql.type.Interval;
+import dev.mainstay.sql.type.Numeric;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.Zone;
+import dev.mainstay.sql.type.calendar.Abbreviations;
+import dev.mainstay.sql.type.calendar.Zones;
+import dev.mainstay.sql.type.time.Timestamps;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Relations about the session and the node: settings, time zones, and what [ServerRows] tells.
+final class ServerTables {
+
+    private static final Map<String, Seed.Row> SETTINGS = settingRows();
+
+    private ServerTables() {}
+
+    private static Map<String, Seed.Row> settingRows() {
+        var rows = new HashMap<String, Seed.Row>();
+        Seed.of("pg_settings").rows().forEach(row -> rows.put(row.text("name"), row));
+        return rows;
+    }
+
+    static void settings(SystemScan request) {
+        var session = request.env().session().backend();
+        for (var setting : SettingList.shown()) {
+            var name = setting.name();
+            if (!request.wants(1, name)) {
+                continue;
+            }
+            var own = session.rawSetting(name);
+            var value = own == null ? setting.initial() : own;
+            var seed = SETTINGS.get(name);
+            boolean isDefault = value.equals(setting.initial());
+            request.add(
+                    new SystemRowBuilder(17)
+                            .text(name)
+                            .text(value)
+                            .text(setting.unit())
+                            .text(setting.category())
+                            .text(setting.description())
+                            .text(setting.extra())
+                            .text(setting.context().label())
+                            .text(setting.kind().name().toLowerCase(Locale.ROOT))
+                            .text(isDefault ? "default" : "session")
+                            .text(seed == null ? null : seed.optional("min_val"))
+                            .text(seed == null ? null : seed.optional("max_val"))
+                            .textArray(setting.choices())
+                            .text(setting.boot())
+                            .text(setting.initial())
+                            .nulls(2)
+                            .flag(false));
+        }
+    }
+
+    static void timeZones(SystemScan request) {
+        long now = Timestamps.unixSeconds(request.env().statementMicros());
+        for (var name : Zones.names()) {
+            var zone = Zones.find(name);
+            if (zone != null) {
+                var span = zone.at(now);
+                request.add(
+                        offset(new SystemRowBuilder(4).text(name).text(span.abbreviation()), span));
+            }
+        }
+    }
+
+    static void timeZoneAbbreviations(SystemScan request) {
+        long now = Timestamps.unixSeconds(request.env().statementMicros());
+        for (var abbreviation : Abbreviations.all()) {
+            var name = abbreviation.name().toUpperCase(Locale.ROOT);
+            request.add(offset(new SystemRowBuilder(3).text(name), abbreviation.at(now)));
+        }
+    }
+
+    private static SystemRowBuilder offset(SystemRowBuilder cells, Zone.Span span) {
+        return cells.value(new Interval(0, 0, span.offset() * Timestamps.SECOND))
+                .flag(span.isDst());
+    }
+
+    /// The rows that the node or the session gives of this relation.
+    static SystemScan.Table served(String relation) {
+        return request -> {
+            var server = request.env().session().serverRows();
+            int dot = relation.indexOf('.');
+            var table =
+                    request.catalog()
+                            .relation(
+                                    dot < 0 ? BuiltInObjects.PG_CATALOG : BuiltInObjects.HA,
+                                    relation.substring(dot + 1));
+            if (table == null) {
+                return;
+            }
+            for (var values : server.rows(relation)) {
+                @Nullable Object[] row = new @Nullable Object[table.columns().size()];
+                for (var column : table.columns()) {
+                    var value = values.get(column.name());
+                    row[column.number() - 1] =
+                            value == null && hasCounters(relation, values.get("queryid") != null)
+                                    ? zero(column.type())
+                                    : value;
+                }
+                request.rows().accept(row);
+            }
+        };
+    }
+
+    /// Whether the numbers of a row are counters. Monitors drop a whole row if one of them is null,
+    /// so the counters of things that do not exist here, such as shared buffers, are 0.
+    private static boolean hasCounters(String relation, boolean isOfStatement) {
+        return switch (relation) {
+            case "pg_stat_bgwriter", "pg_stat_database", "pg_stat_wal" -> true;
+            case "ha.pg_stat_statements", "ha.stat_statements" -> isOfStatement;
+            default -> false;
+        };
+    }
+
+    private static @Nullable Object zero(int type) {
+        return switch (type) {
+            case Oids.INT8 -> 0L;
+            case Oids.FLOAT8 -> 0.0;
+            case Oids.NUMERIC -> Numeric.of(0);
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,76 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.TableStatistics;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// `pg_statistic`: what ANALYZE found, in three of PostgreSQL's five slots. `pg_stats` is a view of
+/// it.
+final class StatisticRows {
+
+    private static final int MOST_COMMON = 1;
+    private static final int HISTOGRAM = 2;
+    private static final int CORRELATION = 3;
+
+    private StatisticRows() {}
+
+    static void read(SystemScan request) {
+        for (var table : request.catalog().relations()) {
+            var statistics = request.catalog().statistics(table.oid());
+            if (statistics != null && request.wants(1, table.oid())) {
+                statistics.columns().forEach(found -> column(request, table, found));
+            }
+        }
+    }
+
+    private static void column(SystemScan request, Relation table, TableStatistics.Column found) {
+        var column = table.column(found.attribute());
+        if (column.isDropped()) {
+            return;
+        }
+        boolean hasCommon = !found.common().isEmpty();
+        boolean hasHistogram = !found.histogram().isEmpty();
+        boolean hasOrder = hasCommon || hasHistogram;
+        var cells =
+                new SystemRowBuilder(31)
+                        .oid(table.oid())
+                        .int2(column.number())
+                        .flag(false)
+                        .real((float) found.nullFraction())
+                        .int4(found.width())
+                        .real((float) found.distinct())
+                        .int2(hasCommon ? MOST_COMMON : 0)
+                        .int2(hasHistogram ? HISTOGRAM : 0)
+                        .int2(hasOrder ? CORRELATION : 0)
+                        .int2(0)
+                        .int2(0);
+        // The operator and the collation of each slot.
+        for (int i = 0; i < 10; i++) {
+            cells.oid(0);
+        }
+        cells.value(reals(found.frequencies()))
+                .nulls(1)
+                .value(reals(hasOrder ? List.of(found.correlation()) : List.of()))
+                .nulls(2);
+        var type = request.catalog().type(column.type());
+        try {
+            request.add(
+                    cells.anyArray(type, found.common())
+                            .anyArray(type, found.histogram())
+                            .nulls(3));
+        } catch (SqlException _) {
+            // The values are texts from before the column's type or an enum's label changed. Such a
+            // column has no statistics until the next ANALYZE.
+        }
+    }
+
+    private static @Nullable PgArray reals(List<Double> values) {
+        return values.isEmpty()
+                ? null
+                : SystemRowBuilder.array(Oids.FLOAT4, values, Double::floatValue);
+    }
+}

@@ -1,0 +1,137 @@
+package dev.mainstay.sql.system;
+
+import static dev.mainstay.sql.system.ServerTables.served;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.function.Env;
+import dev.mainstay.sql.service.SystemTables;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of `pg_catalog`'s relations. A relation that is not listed here is empty, because
+/// nothing that it could tell of exists.
+public final class SystemCatalog implements SystemTables {
+
+    private static final Map<String, SystemScan.Table> TABLES = tables();
+
+    private final Env env;
+
+    public SystemCatalog(Env env) {
+        this.env = env;
+    }
+
+    @Override
+    public Iterator<@Nullable Object[]> rows(int relation, Map<Integer, @Nullable Object> pins) {
+        var described = env.catalog().relation(relation);
+        var table = described == null ? null : TABLES.get(name(described));
+        var rows = new ArrayList<@Nullable Object[]>();
+        if (described != null && described.sequence() != null) {
+            var state = env.engine().sequences().state(relation);
+            rows.add(
+                    new SystemRowBuilder(3)
+                            .int8(state.last())
+                            .int8(state.reserved())
+                            .flag(state.isCalled())
+                            .end());
+        } else if (table != null) {
+            table.read(new SystemScan(pins, env, rows::add));
+        }
+        return rows.iterator();
+    }
+
+    private static String name(Relation relation) {
+        return relation.namespace() == BuiltInObjects.HA
+                ? "ha." + relation.name()
+                : relation.name();
+    }
+
+    private static Map<String, SystemScan.Table> tables() {
+        var tables = new HashMap<String, SystemScan.Table>();
+        keep(tables, "pg_class", RelationTables::classes);
+        keep(tables, "pg_attribute", AttributeTable::read);
+        keep(tables, "pg_attrdef", RelationTables::defaults);
+        keep(tables, "pg_rewrite", RelationTables::rules);
+        tables.put("pg_sequence", RelationTables::sequences);
+        keep(tables, "pg_index", IndexTables::indexes);
+        keep(tables, "pg_constraint", IndexTables::constraints);
+        keep(tables, "pg_trigger", TriggerRows::read);
+        keep(tables, "pg_type", TypeTables::types);
+        keep(tables, "pg_enum", TypeTables::labels);
+        keep(tables, "pg_namespace", ObjectTables::namespaces);
+        tables.put("pg_authid", ObjectTables::roles);
+        tables.put("pg_auth_members", ObjectTables::members);
+        tables.put("pg_database", ObjectTables::databases);
+        tables.put("pg_tablespace", ObjectTables::tablespaces);
+        keep(tables, "pg_description", ObjectTables::descriptions);
+        tables.put("pg_shdescription", ObjectTables::sharedDescriptions);
+        tables.put("pg_db_role_setting", ObjectTables::settings);
+        tables.put("pg_default_acl", ObjectTables::defaultGrants);
+        keep(tables, "pg_depend", ObjectDependencies::read);
+        tables.put("pg_init_privs", ExtensionTables::firstPrivileges);
+        tables.put("pg_extension", ExtensionTables::installed);
+        tables.put("pg_available_extensions", ExtensionTables::available);
+        tables.put("pg_available_extension_versions", ExtensionTables::versions);
+        tables.put("pg_statistic", StatisticRows::read);
+        tables.put("pg_proc", new ExtensionTables.Procedures());
+        tables.put("pg_settings", ServerTables::settings);
+        tables.put("pg_timezone_abbrevs", ServerTables::timeZoneAbbreviations);
+        tables.put("pg_timezone_names", ServerTables::timeZones);
+        ClusterTables.addTo(tables);
+        for (var name :
+                new String[] {
+                    "pg_cursors",
+                    "pg_locks",
+                    "pg_prepared_statements",
+                    "pg_stat_activity",
+                    "pg_stat_archiver",
+                    "pg_stat_bgwriter",
+                    "pg_stat_database",
+                    "pg_stat_database_conflicts",
+                    "pg_stat_ssl",
+                    "pg_stat_wal"
+                }) {
+            tables.put(name, served(name));
+        }
+        tables.put("ha.activity", served("ha.activity"));
+        tables.put("ha.locks", served("ha.locks"));
+        tables.put("ha.pg_stat_statements", served("ha.pg_stat_statements"));
+        tables.put("ha.stat_statements", served("ha.stat_statements"));
+        seeds(tables);
+        return tables;
+    }
+
+    private static void seeds(Map<String, SystemScan.Table> tables) {
+        var owner = SeedRows.OWNER;
+        seed(tables, "pg_aggregate", Map.of());
+        seed(tables, "pg_am", Map.of());
+        seed(tables, "pg_amop", Map.of());
+        seed(tables, "pg_amproc", Map.of());
+        seed(tables, "pg_cast", Map.of());
+        seed(
+                tables,
+                "pg_collation",
+                Map.of("collowner", owner, "collnamespace", (long) BuiltInObjects.PG_CATALOG));
+        seed(tables, "pg_language", Map.of("lanowner", owner));
+        seed(tables, "pg_opclass", Map.of("opcowner", owner));
+        seed(
+                tables,
+                "pg_operator",
+                Map.of("oprowner", owner, "oprnamespace", (long) BuiltInObjects.PG_CATALOG));
+        seed(tables, "pg_opfamily", Map.of("opfowner", owner));
+        seed(tables, "pg_range", Map.of());
+    }
+
+    private static void keep(
+            Map<String, SystemScan.Table> tables, String name, SystemScan.Table source) {
+        tables.put(name, new CachedRelation(name, source));
+    }
+
+    private static void seed(
+            Map<String, SystemScan.Table> tables, String name, Map<String, Object> constants) {
+        tables.put(name, new SeedRows(name, name, constants));
+    }
+}

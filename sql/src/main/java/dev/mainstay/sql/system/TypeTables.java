@@ -1,0 +1,161 @@
+package dev.mainstay.sql.system;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.UserType;
+import dev.mainstay.sql.kind.TypeKind;
+import dev.mainstay.sql.type.PgType;
+import dev.mainstay.sql.type.Types;
+import java.util.Map;
+import java.util.Objects;
+
+/// `pg_type` and `pg_enum`: built-in types from their seed, then those that users made and the row
+/// types of their tables.
+final class TypeTables {
+
+    private static final SeedRows BUILT_IN =
+            new SeedRows(
+                    "pg_type",
+                    "pg_type",
+                    Map.of(
+                            "typowner",
+                            SeedRows.OWNER,
+                            "typisdefined",
+                            true,
+                            "typanalyze",
+                            0L,
+                            "typnotnull",
+                            false,
+                            "typbasetype",
+                            0L,
+                            "typtypmod",
+                            -1,
+                            "typndims",
+                            0));
+
+    private static final int OID = 1;
+    private static final int NAME = 2;
+
+    private TypeTables() {}
+
+    static void types(SystemScan request) {
+        BUILT_IN.read(request);
+        var pinned = request.oid(OID);
+        if (pinned != null) {
+            var type = request.catalog().type(pinned);
+            if (type != null && Types.of(pinned) == null) {
+                type(request, type);
+            }
+            return;
+        }
+        for (var type : request.catalog().types()) {
+            if (Types.of(type.oid()) == null && request.wants(NAME, type.name())) {
+                type(request, type);
+            }
+        }
+    }
+
+    private static void type(SystemScan request, PgType type) {
+        var catalog = request.catalog();
+        var storage = TypeStorage.of(type.oid(), catalog);
+        boolean isArray = type.isArray();
+        var user = catalog.userType(type.oid());
+        var cells =
+                new SystemRowBuilder(32)
+                        .oid(type.oid())
+                        .text(type.name())
+                        .oid(type.namespace())
+                        .oid(owner(catalog, type))
+                        .int2(type.length())
+                        .flag(storage.isByValue())
+                        .letter(type.kind().letter())
+                        .letter(type.category().letter())
+                        .flag(false)
+                        .flag(true)
+                        .letter(type.delimiter())
+                        .oid(type.relation())
+                        .value(isArray ? SeedRows.procedure("array_subscript_handler") : 0L)
+                        .oid(type.element())
+                        .oid(type.array());
+        functions(cells, catalog, type);
+        cells.value(isArray ? SeedRows.procedure("array_typanalyze") : 0L)
+                .letter(storage.align())
+                .letter(storage.storage())
+                .flag(type.isNotNull())
+                .oid(type.base())
+                .int4(type.baseTypmod())
+                .int4(user == null ? 0 : user.dimensions())
+                .oid(storage.collation());
+        var text = user == null ? null : user.defaultText();
+        var grants = catalog.grants(BuiltInObjects.CLASS_TYPE, type.oid(), 0);
+        request.add(
+                cells.text(text)
+                        .text(text)
+                        .value(AclItems.array(Privileges.texts(grants, catalog))));
+    }
+
+    private static int owner(CatalogView catalog, PgType type) {
+        var element = type.isArray() ? Objects.requireNonNull(catalog.type(type.element())) : type;
+        var user = catalog.userType(element.oid());
+        if (user != null) {
+            return user.owner();
+        }
+        var relation = catalog.relation(element.relation());
+        return relation == null ? BuiltInObjects.SUPERUSER : relation.owner();
+    }
+
+    /// From typinput to typmodout.
+    private static void functions(SystemRowBuilder cells, CatalogView catalog, PgType type) {
+        if (type.kind() == TypeKind.DOMAIN) {
+            var base = type;
+            while (base != null && base.kind() == TypeKind.DOMAIN) {
+                base = catalog.type(base.base());
+            }
+            var output = base == null ? 0L : output(base.oid(), "typoutput", base);
+            var send = base == null ? 0L : output(base.oid(), "typsend", base);
+            cells.value(SeedRows.procedure("domain_in"))
+                    .value(output)
+                    .value(SeedRows.procedure("domain_recv"))
+                    .value(send);
+        } else {
+            var prefix = prefix(type);
+            for (var function : new String[] {"_in", "_out", "_recv", "_send"}) {
+                cells.value(SeedRows.procedure(prefix + function));
+            }
+        }
+        cells.oid(0).oid(0);
+    }
+
+    private static String prefix(PgType type) {
+        return type.isArray() ? "array" : type.kind() == TypeKind.ENUM ? "enum" : "record";
+    }
+
+    private static Long output(int oid, String column, PgType type) {
+        var seed = TypeStorage.seed(oid);
+        return SeedRows.procedure(
+                seed == null
+                        ? prefix(type) + (column.equals("typsend") ? "_send" : "_out")
+                        : seed.text(column));
+    }
+
+    static void labels(SystemScan request) {
+        for (var object : request.catalog().objects()) {
+            if (object instanceof UserType type && request.wants(2, type.oid())) {
+                // PostgreSQL renumbers the labels when no float is left between two of them.
+                boolean isRenumbered =
+                        type.labels().stream().anyMatch(label -> !label.fraction().isEmpty());
+                int position = 0;
+                for (var label : type.labels()) {
+                    position++;
+                    request.add(
+                            new SystemRowBuilder(4)
+                                    .oid(label.oid())
+                                    .oid(type.oid())
+                                    .real(isRenumbered ? position : label.order())
+                                    .text(label.label()));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,24 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.function.Builtins;
+
+/// All functions of this package.
+public final class CatalogFunctions {
+
+    private CatalogFunctions() {}
+
+    public static void register(Builtins builtins) {
+        AclFunctions.register(builtins);
+        ColumnTypeFunctions.register(builtins);
+        DefinitionFunctions.register(builtins);
+        CommentFunctions.register(builtins);
+        PrivilegeFunctions.register(builtins);
+        ProcedureFunctions.register(builtins);
+        SchemaFunctions.register(builtins);
+        SequenceQueries.register(builtins);
+        SizeFunctions.register(builtins);
+        StatisticsFunctions.register(builtins);
+        VisibilityFunctions.register(builtins);
+        UpdatabilityFunctions.register(builtins);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.mainstay.sql.system.function;
+
+import static dev.mainstay.sql.system.function.ResultValues.oid;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.system.BuiltInComments;
+import dev.mainstay.sql.type.Oids;
+import org.jspecify.annotations.Nullable;
+
+/// What COMMENT ON said.
+final class CommentFunctions {
+
+    private CommentFunctions() {}
+
+    static void register(Builtins builtins) {
+        builtins.two("#1215", (call, object, catalog) -> of(call, object, catalog, 0))
+                .one("#1348", (call, object) -> of(call, object, null, 0))
+                .two(
+                        "#1216",
+                        (call, table, column) ->
+                                of(
+                                        call,
+                                        table,
+                                        "pg_class",
+                                        column instanceof Integer number ? number : 0))
+                .two("#1993", (call, object, catalog) -> of(call, object, catalog, 0));
+    }
+
+    private static @Nullable Object of(
+            CallSite call, @Nullable Object object, @Nullable Object catalogName, int column) {
+        int oid = oid(object);
+        if (catalogName == null) {
+            for (int catalog :
+                    new int[] {
+                        BuiltInObjects.CLASS_RELATION,
+                        BuiltInObjects.CLASS_TYPE,
+                        BuiltInObjects.CLASS_NAMESPACE
+                    }) {
+                var text = of(call, catalog, oid, column);
+                if (text != null) {
+                    return text;
+                }
+            }
+            return null;
+        }
+        var found = ResultValues.lookUp(call, Oids.REGCLASS, "pg_catalog." + catalogName);
+        return found == null ? null : of(call, oid(found), oid, column);
+    }
+
+    private static @Nullable String of(CallSite call, int catalog, int object, int column) {
+        var text = call.env().catalog().comment(catalog, object, column);
+        return text == null ? BuiltInComments.of(catalog, object, column) : text;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.Relation.Foreign;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.ForeignKeyMatch;
+import dev.mainstay.sql.service.StoredSqlDisplay;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Constraints as ALTER TABLE … ADD CONSTRAINT would have them.
+record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean isPretty) {
+
+    String of(Relation table, Constraint constraint) {
+        var text = new StringBuilder(body(table, constraint));
+        if (constraint.isDeferrable()) {
+            text.append(" DEFERRABLE");
+        }
+        if (constraint.isDeferred()) {
+            text.append(" INITIALLY DEFERRED");
+        }
+        if (!constraint.isValidated()) {
+            text.append(" NOT VALID");
+        }
+        return text.toString();
+    }
+
+    private String body(Relation table, Constraint constraint) {
+        var columns = columns(table, constraint.columns());
+        var foreign = constraint.foreign();
+        if (foreign != null) {
+            return "FOREIGN KEY " + columns + references(table, foreign);
+        }
+        var check = constraint.expression();
+        if (check != null) {
+            return "CHECK ("
+                    + texts.expression(check, table, isPretty)
+                    + ")"
+                    + (constraint.isNoInherit() ? " NO INHERIT" : "");
+        }
+        var index = table.index(constraint.index());
+        var text = constraint.kind() == ConstraintKind.PRIMARY_KEY ? "PRIMARY KEY " : "UNIQUE ";
+        if (index != null && !index.areNullsDistinct()) {
+            text += "NULLS NOT DISTINCT ";
+        }
+        text += columns;
+        return index == null || index.included().isEmpty()
+                ? text
+                : text + " INCLUDE " + columns(table, index.included());
+    }
+
+    private static String columns(Relation table, List<Integer> numbers) {
+        return numbers.stream()
+                .map(number -> IdentifierQuoting.quote(table.column(number).name()))
+                .collect(Collectors.joining(", ", "(", ")"));
+    }
+
+    private String references(Relation table, Foreign foreign) {
+        var parent = catalog.relation(foreign.table());
+        if (parent == null) {
+            return "";
+        }
+        var text =
+                new StringBuilder(" REFERENCES ")
+                        .append(VisibleNames.relation(catalog, parent))
+                        .append(columns(parent, foreign.columns()));
+        if (foreign.match() == ForeignKeyMatch.FULL) {
+            text.append(" MATCH FULL");
+        }
+        if (foreign.onUpdate() != ForeignKeyAction.NO_ACTION) {
+            text.append(" ON UPDATE ").append(action(foreign.onUpdate()));
+        }
+        if (foreign.onDelete() != ForeignKeyAction.NO_ACTION) {
+            text.append(" ON DELETE ").append(action(foreign.onDelete()));
+            if (!foreign.setColumns().isEmpty()) {
+                text.append(' ').append(columns(table, foreign.setColumns()));
+            }
+        }
+        return text.toString();
+    }
+
+    private static String action(ForeignKeyAction action) {
+        return switch (action) {
+            case RESTRICT -> "RESTRICT";
+            case CASCADE -> "CASCADE";
+            case SET_NULL -> "SET NULL";
+            case NO_ACTION, SET_DEFAULT -> "SET DEFAULT";
+        };
+    }
+}

@@ -1,0 +1,115 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Index;
+import dev.mainstay.sql.catalog.Relation.Part;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.service.StoredSqlDisplay;
+import dev.mainstay.sql.system.TypeStorage;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// An index as the CREATE INDEX that would make it.
+record IndexDefinition(
+        CatalogView catalog,
+        StoredSqlDisplay texts,
+        Relation table,
+        Index index,
+        boolean isPretty) {
+
+    /// Operator classes that have to be named, because no type has them by itself.
+    private static final Map<Integer, String> NAMED_CLASSES = new HashMap<>();
+
+    private static final Map<Integer, String> COLLATIONS = new HashMap<>();
+
+    static {
+        for (var row : Seed.of("pg_opclass").rows()) {
+            if (!row.isTrue("opcdefault")) {
+                NAMED_CLASSES.put(row.oid("oid"), row.text("opcname"));
+            }
+        }
+        for (var row : Seed.of("pg_collation").rows()) {
+            COLLATIONS.put(row.oid("oid"), row.text("collname"));
+        }
+    }
+
+    /// One column, without what stands behind it; null if there is none.
+    @Nullable String column(int number) {
+        int keys = index.parts().size();
+        if (number <= 0 || number > keys + index.included().size()) {
+            return "";
+        }
+        return number <= keys
+                ? key(index.parts().get(number - 1))
+                : IdentifierQuoting.quote(
+                        table.column(index.included().get(number - keys - 1)).name());
+    }
+
+    private String key(Part part) {
+        var expression = part.expression();
+        return expression == null
+                ? IdentifierQuoting.quote(table.column(part.column()).name())
+                : texts.key(expression, table, isPretty);
+    }
+
+    String statement() {
+        var text = new StringBuilder(index.isUnique() ? "CREATE UNIQUE INDEX " : "CREATE INDEX ");
+        text.append(IdentifierQuoting.quote(index.name())).append(" ON ");
+        text.append(
+                isPretty
+                        ? VisibleNames.relation(catalog, table)
+                        : VisibleNames.schema(catalog, table.namespace())
+                                + "."
+                                + IdentifierQuoting.quote(table.name()));
+        text.append(" USING btree (");
+        var separator = "";
+        for (var part : index.parts()) {
+            text.append(separator).append(key(part)).append(attributes(part));
+            separator = ", ";
+        }
+        separator = ") INCLUDE (";
+        for (int included : index.included()) {
+            text.append(separator).append(IdentifierQuoting.quote(table.column(included).name()));
+            separator = ", ";
+        }
+        text.append(')');
+        if (!index.areNullsDistinct()) {
+            text.append(" NULLS NOT DISTINCT");
+        }
+        if (!index.options().isEmpty()) {
+            text.append(" WITH (").append(VisibleNames.options(index.options())).append(')');
+        }
+        var predicate = index.predicate();
+        if (predicate != null) {
+            text.append(" WHERE ").append(texts.expression(predicate, table, isPretty));
+        }
+        return text.toString();
+    }
+
+    private String attributes(Part part) {
+        var text = new StringBuilder();
+        int own =
+                part.column() == 0
+                        ? TypeStorage.of(part.type(), catalog).collation()
+                        : table.column(part.column()).collation();
+        if (part.collation() != 0 && part.collation() != own) {
+            text.append(" COLLATE ")
+                    .append(
+                            IdentifierQuoting.quote(
+                                    COLLATIONS.getOrDefault(part.collation(), "default")));
+        }
+        var named = NAMED_CLASSES.get(part.operatorClass());
+        if (named != null) {
+            text.append(' ').append(named);
+        }
+        if (part.isDescending()) {
+            text.append(part.areNullsFirst() ? " DESC" : " DESC NULLS LAST");
+        } else if (part.areNullsFirst()) {
+            text.append(" NULLS FIRST");
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,309 @@
+package dev.mainstay.sql.system.function;
+
+import static dev.mainstay.sql.system.function.ResultValues.oid;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.access.RolePrivileges;
+import dev.mainstay.sql.access.RolePrivileges.Target;
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.CatalogView.Role;
+import dev.mainstay.sql.catalog.Privileges;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.kind.AclKind;
+import dev.mainstay.sql.kind.AclPrivilege;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.ValueLimit;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// `has_table_privilege` and its relatives. Each kind comes in six forms: for the current user or
+/// another one, named or numbered, and the object likewise.
+final class PrivilegeFunctions {
+
+    private PrivilegeFunctions() {}
+
+    /// Finds what a name or an oid means; null if it is an oid that nothing has.
+    @FunctionalInterface
+    private interface Finder {
+        @Nullable Target find(CallSite call, @Nullable Object object);
+    }
+
+    static void register(Builtins builtins) {
+        register(builtins, "table", AclKind.RELATION, PrivilegeFunctions::table);
+        register(builtins, "sequence", AclKind.SEQUENCE, PrivilegeFunctions::table);
+        register(builtins, "schema", AclKind.SCHEMA, PrivilegeFunctions::schema);
+        register(builtins, "database", AclKind.DATABASE, PrivilegeFunctions::database);
+        register(builtins, "type", AclKind.TYPE, PrivilegeFunctions::type);
+        register(builtins, "function", AclKind.FUNCTION, PrivilegeFunctions::routine);
+        register(
+                builtins,
+                "language",
+                AclKind.LANGUAGE,
+                (_, l) -> new Target(0, oid(l), 0, AclKind.LANGUAGE, 10));
+        register(
+                builtins,
+                "tablespace",
+                AclKind.TABLESPACE,
+                (_, t) -> new Target(0, oid(t), 0, AclKind.TABLESPACE, 10));
+        builtins.many("has_any_column_privilege_name", (call, a) -> any(call, null, a))
+                .many("has_any_column_privilege_id", (call, a) -> any(call, null, a));
+        for (var user : new String[] {"name", "id"}) {
+            for (var table : new String[] {"name", "id"}) {
+                builtins.many(
+                        "has_any_column_privilege_" + user + "_" + table,
+                        (call, a) -> any(call, a[0], new @Nullable Object[] {a[1], a[2]}));
+                for (var column : new String[] {"name", "attnum"}) {
+                    builtins.many(
+                            "has_column_privilege_" + user + "_" + table + "_" + column,
+                            (call, a) -> column(call, user(call, a[0]), a[1], a[2], a[3]));
+                }
+                builtins.many(
+                        "pg_has_role_" + user + "_" + table,
+                        (call, a) -> role(call, user(call, a[0]), a[1], a[2]));
+            }
+            for (var column : new String[] {"name", "attnum"}) {
+                builtins.many(
+                        "has_column_privilege_" + user + "_" + column,
+                        (call, a) -> column(call, user(call, null), a[0], a[1], a[2]));
+            }
+            builtins.two(
+                    "pg_has_role_" + user,
+                    (call, role, how) -> role(call, user(call, null), role, how));
+        }
+    }
+
+    private static void register(Builtins builtins, String name, AclKind kind, Finder finder) {
+        var function = "has_" + name + "_privilege_";
+        for (var object : new String[] {"name", "id"}) {
+            builtins.two(
+                    function + object,
+                    (call, what, privileges) ->
+                            has(call, user(call, null), finder.find(call, what), kind, privileges));
+            for (var user : new String[] {"name", "id"}) {
+                builtins.many(
+                        function + user + "_" + object,
+                        (call, a) ->
+                                has(call, user(call, a[0]), finder.find(call, a[1]), kind, a[2]));
+            }
+        }
+    }
+
+    private static Role user(CallSite call, @Nullable Object user) {
+        var catalog = call.env().catalog();
+        Object name =
+                user != null
+                        ? user
+                        : (Object)
+                                Integer.toUnsignedLong(
+                                        call.env().session().backend().currentRole());
+        var role = name instanceof Long ? catalog.role(oid(name)) : catalog.role(name.toString());
+        if (role != null) {
+            return role;
+        }
+        if (name instanceof Long) {
+            return RolePrivileges.nobody(oid(name));
+        }
+        throw new SqlException(SqlState.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
+    }
+
+    private static @Nullable Relation relation(CallSite call, @Nullable Object table) {
+        long oid =
+                table instanceof Long number
+                        ? number
+                        : call.env().formats().names().oid(Oids.REGCLASS, String.valueOf(table));
+        return call.env().catalog().relation((int) oid);
+    }
+
+    private static @Nullable Target table(CallSite call, @Nullable Object table) {
+        var relation = relation(call, table);
+        return relation == null ? null : RolePrivileges.table(relation, 0);
+    }
+
+    private static @Nullable Target schema(CallSite call, @Nullable Object schema) {
+        var catalog = call.env().catalog();
+        var found =
+                schema instanceof Long
+                        ? catalog.namespace(oid(schema))
+                        : catalog.namespace(String.valueOf(schema));
+        if (found == null && !(schema instanceof Long)) {
+            throw new SqlException(
+                    SqlState.INVALID_SCHEMA_NAME, "schema \"" + schema + "\" does not exist");
+        }
+        return found == null ? null : RolePrivileges.schema(found);
+    }
+
+    private static @Nullable Target database(CallSite call, @Nullable Object database) {
+        assert call.env() != null;
+        boolean isKnown =
+                database instanceof Long
+                        ? oid(database) == BuiltInObjects.DATABASE
+                        : BuiltInObjects.DATABASE_NAME.equals(database);
+        if (!isKnown && !(database instanceof Long)) {
+            throw new SqlException(
+                    SqlState.INVALID_CATALOG_NAME, "database \"" + database + "\" does not exist");
+        }
+        return isKnown ? RolePrivileges.DATABASE : null;
+    }
+
+    private static @Nullable Target type(CallSite call, @Nullable Object type) {
+        var target = builtIn(call, type, Oids.REGTYPE, AclKind.TYPE);
+        var user = call.env().catalog().userType(target.object());
+        return user == null ? target : RolePrivileges.type(user);
+    }
+
+    private static Target routine(CallSite call, @Nullable Object function) {
+        var target = builtIn(call, function, Oids.REGPROCEDURE, AclKind.FUNCTION);
+        var routine = call.env().catalog().routine(target.object());
+        return routine == null ? target : RolePrivileges.routine(routine);
+    }
+
+    private static Target builtIn(CallSite call, @Nullable Object object, int names, AclKind kind) {
+        long oid =
+                object instanceof Long number
+                        ? number
+                        : call.env().formats().names().oid(names, String.valueOf(object));
+        return new Target(0, (int) oid, 0, kind, BuiltInObjects.SUPERUSER);
+    }
+
+    private static @Nullable Object has(
+            CallSite call,
+            Role role,
+            @Nullable Target target,
+            AclKind kind,
+            @Nullable Object privileges) {
+        if (target == null) {
+            return null;
+        }
+        var rights = new RolePrivileges(call.env().catalog(), role);
+        for (var name : ValueLimit.split(String.valueOf(privileges), ",")) {
+            var wanted = Wanted.of(name, kind);
+            if (isPublic(call, target)
+                    && wanted.privilege == AclPrivilege.SELECT
+                    && !wanted.withOption) {
+                return true;
+            }
+            if (rights.has(target, wanted.privilege, wanted.withOption)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isPublic(CallSite call, Target target) {
+        var relation = call.env().catalog().relation(target.object());
+        return target.catalog() == BuiltInObjects.CLASS_RELATION
+                && relation != null
+                && AccessControl.isPublic(relation);
+    }
+
+    private record Wanted(AclPrivilege privilege, boolean withOption) {
+
+        private static final String OPTION = " WITH GRANT OPTION";
+
+        static Wanted of(String text, AclKind kind) {
+            var name = text.strip().toUpperCase(Locale.ROOT);
+            boolean withOption = name.endsWith(OPTION);
+            var privilege =
+                    AclPrivilege.named(
+                            withOption ? name.substring(0, name.length() - OPTION.length()) : name);
+            if (privilege == null || !privilege.isIn(Privileges.all(kind))) {
+                throw new SqlException(
+                        SqlState.INVALID_PARAMETER_VALUE,
+                        "unrecognized privilege type: \"" + text.strip() + "\"");
+            }
+            return new Wanted(privilege, withOption);
+        }
+    }
+
+    private static @Nullable Object column(
+            CallSite call,
+            Role role,
+            @Nullable Object table,
+            @Nullable Object column,
+            @Nullable Object privileges) {
+        var relation = relation(call, table);
+        if (relation == null) {
+            return null;
+        }
+        int number = 0;
+        if (column instanceof Short attribute) {
+            number = attribute;
+            if (number <= 0
+                    || number > relation.columns().size()
+                    || relation.column(number).isDropped()) {
+                return null;
+            }
+        } else {
+            var found = relation.column(String.valueOf(column));
+            if (found == null) {
+                throw new SqlException(
+                        SqlState.UNDEFINED_COLUMN,
+                        "column \"%s\" of relation \"%s\" does not exist"
+                                .formatted(column, relation.name()));
+            }
+            number = found.number();
+        }
+        var whole = has(call, role, RolePrivileges.table(relation, 0), AclKind.COLUMN, privileges);
+        return Boolean.TRUE.equals(whole)
+                ? whole
+                : has(
+                        call,
+                        role,
+                        RolePrivileges.table(relation, number),
+                        AclKind.COLUMN,
+                        privileges);
+    }
+
+    private static @Nullable Object any(
+            CallSite call, @Nullable Object user, @Nullable Object[] arguments) {
+        var role = user(call, user);
+        var relation = relation(call, arguments[0]);
+        if (relation == null) {
+            return null;
+        }
+        var whole =
+                has(call, role, RolePrivileges.table(relation, 0), AclKind.COLUMN, arguments[1]);
+        if (Boolean.TRUE.equals(whole)) {
+            return whole;
+        }
+        for (var column : relation.columns()) {
+            var target = RolePrivileges.table(relation, column.number());
+            if (!column.isDropped()
+                    && Boolean.TRUE.equals(has(call, role, target, AclKind.COLUMN, arguments[1]))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static Object role(
+            CallSite call, Role role, @Nullable Object other, @Nullable Object how) {
+        int wanted = user(call, other).oid();
+        var rights = new RolePrivileges(call.env().catalog(), role);
+        for (var part : ValueLimit.split(String.valueOf(how), ",")) {
+            var name = part.strip().toUpperCase(Locale.ROOT);
+            boolean has =
+                    switch (name) {
+                        case "USAGE" -> rights.isMemberOf(wanted);
+                        case "MEMBER" -> rights.mayBecome(wanted);
+                        case "MEMBER WITH GRANT OPTION",
+                                "MEMBER WITH ADMIN OPTION",
+                                "USAGE WITH GRANT OPTION",
+                                "USAGE WITH ADMIN OPTION" ->
+                                rights.isAdminOf(wanted);
+                        default ->
+                                throw new SqlException(
+                                        SqlState.INVALID_PARAMETER_VALUE,
+                                        "unrecognized privilege type: \"" + part.strip() + "\"");
+                    };
+            if (has) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,136 @@
+package dev.mainstay.sql.system.function;
+
+import static dev.mainstay.sql.system.function.ResultValues.oid;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.ObjectAddress;
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.seed.Seed;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The search path, keywords, options, and whatever else clients ask about the catalog.
+final class SchemaFunctions {
+
+    private static final int[] KEYWORD = {
+        Oids.TEXT, Oids.INTERNAL_CHAR, Oids.BOOL, Oids.TEXT, Oids.TEXT
+    };
+
+    private SchemaFunctions() {}
+
+    static void register(Builtins builtins) {
+        builtins.zero("current_schema", SchemaFunctions::current)
+                .one("current_schemas", SchemaFunctions::all)
+                .zero("pg_my_temp_schema", SchemaFunctions::temporary)
+                .one("pg_is_other_temp_schema", (call, id) -> isOtherTemporary(call, oid(id)))
+                .rows("pg_get_keywords", (_, _) -> keywords())
+                .rows("pg_options_to_table", (_, a) -> options(a[0]))
+                .many("pg_describe_object", SchemaFunctions::describe)
+                .one("pg_relation_is_publishable", SchemaFunctions::isPublishable)
+                .one("pg_tablespace_location", (_, _) -> "")
+                .one("row_security_active", (_, _) -> false)
+                .one("row_security_active_name", (_, _) -> false)
+                .rows("pg_partition_tree", (_, _) -> List.<@Nullable Object>of().iterator())
+                .rows("pg_partition_ancestors", (_, _) -> List.<@Nullable Object>of().iterator());
+    }
+
+    private static @Nullable Object current(CallSite call) {
+        var catalog = call.env().catalog();
+        var schema = catalog.namespace(catalog.creationNamespace());
+        return schema == null ? null : schema.name();
+    }
+
+    /// @param withImplicit whether schemas count that are searched without being named
+    private static Object all(CallSite call, @Nullable Object withImplicit) {
+        var catalog = call.env().catalog();
+        var setting = String.valueOf(call.env().setting("search_path"));
+        boolean namesCatalog = setting.contains("pg_catalog");
+        var names = new CheckedList<String>();
+        for (int namespace : catalog.searchPath()) {
+            var schema = catalog.namespace(namespace);
+            if (schema == null) {
+                continue;
+            }
+            boolean isImplicit =
+                    schema.name().startsWith("pg_temp_")
+                            || (namespace == BuiltInObjects.PG_CATALOG && !namesCatalog);
+            if (!isImplicit || Boolean.TRUE.equals(withImplicit)) {
+                names.add(schema.name());
+            }
+        }
+        return ResultValues.texts(Oids.NAME, names);
+    }
+
+    private static Object temporary(CallSite call) {
+        var catalog = call.env().catalog();
+        for (int namespace : catalog.searchPath()) {
+            var schema = catalog.namespace(namespace);
+            if (schema != null && schema.name().startsWith("pg_temp_")) {
+                return Integer.toUnsignedLong(namespace);
+            }
+        }
+        return 0L;
+    }
+
+    private static Object isOtherTemporary(CallSite call, int oid) {
+        var schema = call.env().catalog().namespace(oid);
+        return schema != null
+                && schema.name().startsWith("pg_temp_")
+                && !call.env().catalog().searchPath().contains(oid);
+    }
+
+    private static Iterator<@Nullable Object> keywords() {
+        var rows = new CheckedList<@Nullable Object>();
+        for (var row : Seed.of("pg_keywords").rows()) {
+            rows.add(
+                    ResultValues.row(
+                            KEYWORD,
+                            row.text("word"),
+                            row.text("catcode"),
+                            row.isTrue("barelabel"),
+                            row.text("catdesc"),
+                            row.text("baredesc")));
+        }
+        return rows.iterator();
+    }
+
+    private static Iterator<@Nullable Object> options(@Nullable Object options) {
+        var rows = new CheckedList<@Nullable Object>();
+        if (options instanceof PgArray array) {
+            for (var option : ResultValues.strings(array)) {
+                int equals = option.indexOf('=');
+                rows.add(
+                        ResultValues.row(
+                                new int[] {Oids.TEXT, Oids.TEXT},
+                                equals < 0 ? option : option.substring(0, equals),
+                                equals < 0 ? null : option.substring(equals + 1)));
+            }
+        }
+        return rows.iterator();
+    }
+
+    private static @Nullable Object describe(CallSite call, @Nullable Object[] a) {
+        if (oid(a[0]) == 0 && oid(a[1]) == 0) {
+            return null;
+        }
+        int column = a[2] instanceof Integer number ? number : 0;
+        return call.env()
+                .engine()
+                .describer()
+                .describe(new ObjectAddress(oid(a[0]), oid(a[1]), column));
+    }
+
+    private static @Nullable Object isPublishable(CallSite call, @Nullable Object id) {
+        var relation = call.env().catalog().relation(oid(id));
+        return relation != null
+                && relation.kind() == RelationKind.TABLE
+                && relation.session() == 0
+                && relation.storage() != 0;
+    }
+}

@@ -1,0 +1,97 @@
+package dev.mainstay.sql.system.function;
+
+import static dev.mainstay.sql.system.function.ResultValues.oid;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.service.Sequences;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import dev.mainstay.sql.type.Oids;
+import org.jspecify.annotations.Nullable;
+
+/// How sequences are defined, and which column has one.
+final class SequenceQueries {
+
+    private static final int[] PARAMETERS = {
+        Oids.INT8, Oids.INT8, Oids.INT8, Oids.INT8, Oids.BOOL, Oids.INT8, Oids.OID
+    };
+
+    private SequenceQueries() {}
+
+    static void register(Builtins builtins) {
+        builtins.one("pg_sequence_last_value", SequenceQueries::last)
+                .one("pg_sequence_parameters", SequenceQueries::parameters)
+                .two("pg_get_serial_sequence", SequenceQueries::ofColumn);
+    }
+
+    private static Sequences values(CallSite call) {
+        return call.env().engine().sequences();
+    }
+
+    private static Relation sequence(CallSite call, @Nullable Object id, String privileges) {
+        var relation = call.env().catalog().relation(oid(id));
+        if (relation == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_TABLE, "could not open relation with OID " + id);
+        }
+        if (relation.sequence() == null) {
+            throw new SqlException(
+                    SqlState.WRONG_OBJECT_TYPE, "\"" + relation.name() + "\" is not a sequence");
+        }
+        AccessControl.checkAny(
+                call.env().catalog(),
+                call.env().session().backend().currentRole(),
+                relation,
+                privileges);
+        return relation;
+    }
+
+    private static @Nullable Object last(CallSite call, @Nullable Object id) {
+        var state = values(call).state(sequence(call, id, "Ur").oid());
+        return state.isCalled() ? state.last() : null;
+    }
+
+    private static @Nullable Object parameters(CallSite call, @Nullable Object id) {
+        var sequence = sequence(call, id, "Urw").sequence();
+        return sequence == null
+                ? null
+                : ResultValues.row(
+                        PARAMETERS,
+                        sequence.start(),
+                        sequence.min(),
+                        sequence.max(),
+                        sequence.increment(),
+                        sequence.isCycling(),
+                        sequence.cache(),
+                        Integer.toUnsignedLong(sequence.type()));
+    }
+
+    private static @Nullable Object ofColumn(
+            CallSite call, @Nullable Object table, @Nullable Object column) {
+        var catalog = call.env().catalog();
+        long oid = call.env().formats().names().oid(Oids.REGCLASS, String.valueOf(table));
+        var relation = catalog.relation((int) oid);
+        var found = relation == null ? null : relation.column(String.valueOf(column));
+        if (relation == null || found == null) {
+            throw new SqlException(
+                    SqlState.UNDEFINED_COLUMN,
+                    "column \"%s\" of relation \"%s\" does not exist"
+                            .formatted(column, relation == null ? table : relation.name()));
+        }
+        for (var other : catalog.relations()) {
+            var sequence = other.sequence();
+            if (sequence != null
+                    && sequence.ownerTable() == relation.oid()
+                    && sequence.ownerColumn() == found.number()) {
+                return VisibleNames.schema(catalog, other.namespace())
+                        + "."
+                        + IdentifierQuoting.quote(other.name());
+            }
+        }
+        return null;
+    }
+}

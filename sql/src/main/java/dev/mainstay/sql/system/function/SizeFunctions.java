@@ -1,0 +1,116 @@
+package dev.mainstay.sql.system.function;
+
+import static dev.mainstay.sql.system.function.ResultValues.oid;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.service.TableSizes;
+import org.jspecify.annotations.Nullable;
+
+/// How much room things take, as far as it is known: estimates, 0 where there are none.
+final class SizeFunctions {
+
+    private static final int DEFAULT_TABLESPACE = 1663;
+    private static final int GLOBAL_TABLESPACE = 1664;
+
+    private SizeFunctions() {}
+
+    static void register(Builtins builtins) {
+        builtins.one("#2325", (call, id) -> size(call, oid(id), true, false))
+                .two("pg_relation_size", (call, id, fork) -> fork(call, id, fork))
+                .one("pg_table_size", (call, id) -> size(call, oid(id), true, false))
+                .one("pg_indexes_size", (call, id) -> size(call, oid(id), false, true))
+                .one("pg_total_relation_size", (call, id) -> size(call, oid(id), true, true))
+                .one("pg_database_size_name", SizeFunctions::database)
+                .one(
+                        "pg_database_size_oid",
+                        (call, id) -> oid(id) == BuiltInObjects.DATABASE ? all(call) : null)
+                .one("pg_tablespace_size_name", SizeFunctions::namedTablespace)
+                .one("pg_tablespace_size_oid", (call, id) -> tablespace(call, oid(id)))
+                .one("pg_relation_filenode", SizeFunctions::fileNode)
+                .one("pg_relation_filepath", (_, _) -> null);
+    }
+
+    private static @Nullable Object fork(
+            CallSite call, @Nullable Object id, @Nullable Object fork) {
+        return "main".equals(fork) ? size(call, oid(id), true, false) : 0L;
+    }
+
+    private static @Nullable Object size(
+            CallSite call, int oid, boolean withRows, boolean withIndexes) {
+        var catalog = call.env().catalog();
+        var sizes = call.env().engine().sizes();
+        var table = catalog.tableOfIndex(oid);
+        var index = table == null ? null : table.index(oid);
+        if (table != null && index != null) {
+            return withRows ? sizes.size(table, index).bytes() : 0L;
+        }
+        var relation = catalog.relation(oid);
+        if (relation == null) {
+            return null;
+        }
+        return size(sizes, relation, withRows, withIndexes);
+    }
+
+    private static long size(
+            TableSizes sizes, Relation relation, boolean withRows, boolean withIndexes) {
+        if (relation.storage() == 0 || relation.kind() == RelationKind.SEQUENCE) {
+            return 0;
+        }
+        long bytes = withRows ? sizes.size(relation).bytes() : 0;
+        for (var index : relation.indexes()) {
+            // Rows lie under the primary key.
+            bytes += withIndexes && !index.holdsRows() ? sizes.size(relation, index).bytes() : 0;
+        }
+        return bytes;
+    }
+
+    private static Object database(CallSite call, @Nullable Object name) {
+        if (!BuiltInObjects.DATABASE_NAME.equals(name)) {
+            throw new SqlException(
+                    SqlState.INVALID_CATALOG_NAME, "database \"" + name + "\" does not exist");
+        }
+        return all(call);
+    }
+
+    private static @Nullable Object namedTablespace(CallSite call, @Nullable Object name) {
+        return switch (String.valueOf(name)) {
+            case "pg_default" -> tablespace(call, DEFAULT_TABLESPACE);
+            case "pg_global" -> tablespace(call, GLOBAL_TABLESPACE);
+            default ->
+                    throw new SqlException(
+                            SqlState.UNDEFINED_OBJECT,
+                            "tablespace \"" + name + "\" does not exist");
+        };
+    }
+
+    /// Everything lies in the default tablespace.
+    private static @Nullable Object tablespace(CallSite call, int oid) {
+        return switch (oid) {
+            case DEFAULT_TABLESPACE -> all(call);
+            case GLOBAL_TABLESPACE -> 0L;
+            default -> null;
+        };
+    }
+
+    private static Object all(CallSite call) {
+        var sizes = call.env().engine().sizes();
+        long bytes = sizes.catalogBytes();
+        for (var relation : call.env().catalog().relations()) {
+            bytes += size(sizes, relation, true, true);
+        }
+        return bytes;
+    }
+
+    private static @Nullable Object fileNode(CallSite call, @Nullable Object id) {
+        var relation = call.env().catalog().relation(oid(id));
+        return relation == null || relation.storage() == 0
+                ? null
+                : Integer.toUnsignedLong(relation.storage());
+    }
+}

@@ -1,0 +1,239 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.catalog.BuiltInObjects;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.CheckedList;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.Procedure;
+import dev.mainstay.sql.kind.RelationKind;
+import dev.mainstay.sql.service.TableActivity;
+import dev.mainstay.sql.service.TableActivity.Event;
+import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.type.Oids;
+import dev.mainstay.sql.type.PgArray;
+import dev.mainstay.sql.type.PgRecord;
+import dev.mainstay.sql.type.Types;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The functions from which PostgreSQL makes its statistics views. Here they are made from the
+/// views.
+final class StatisticsFunctions {
+
+    private static final String DATABASE = "pg_stat_get_db_";
+
+    /// The columns of `pg_stat_bgwriter`, by the function that gives each.
+    private static final Map<String, String> WRITER =
+            Map.ofEntries(
+                    Map.entry("bgwriter_timed_checkpoints", "checkpoints_timed"),
+                    Map.entry("bgwriter_requested_checkpoints", "checkpoints_req"),
+                    Map.entry("checkpoint_write_time", "checkpoint_write_time"),
+                    Map.entry("checkpoint_sync_time", "checkpoint_sync_time"),
+                    Map.entry("bgwriter_buf_written_checkpoints", "buffers_checkpoint"),
+                    Map.entry("bgwriter_buf_written_clean", "buffers_clean"),
+                    Map.entry("bgwriter_maxwritten_clean", "maxwritten_clean"),
+                    Map.entry("buf_written_backend", "buffers_backend"),
+                    Map.entry("buf_fsync_backend", "buffers_backend_fsync"),
+                    Map.entry("buf_alloc", "buffers_alloc"),
+                    Map.entry("bgwriter_stat_reset_time", "stats_reset"));
+
+    private StatisticsFunctions() {}
+
+    static void register(Builtins builtins) {
+        builtins.rows("pg_stat_get_wal_senders", (call, _) -> all(call, "pg_stat_replication"))
+                .zero("pg_stat_get_wal_receiver", StatisticsFunctions::receiver)
+                .rows("pg_lock_status", (call, _) -> all(call, "pg_locks"))
+                .rows("pg_stat_get_activity", StatisticsFunctions::activity)
+                .zero("pg_stat_clear_snapshot", _ -> "")
+                .zero("pg_stat_force_next_flush", _ -> "")
+                .one("pg_blocking_pids", StatisticsFunctions::blockers);
+        registerOfTables(builtins);
+        WRITER.forEach((function, column) ->
+                builtins.zero(
+                        "pg_stat_get_" + function,
+                        call -> read(call, "pg_stat_bgwriter").getFirst().get(column)));
+        for (var procedure : BuiltInProcedures.all()) {
+            if (procedure.source().startsWith(DATABASE)) {
+                var column = column(procedure.source().substring(DATABASE.length()));
+                builtins.one(procedure.source(), (call, oid) -> ofDatabase(call, oid, column));
+            }
+        }
+    }
+
+    /// What this node has counted of one table or index.
+    private static void registerOfTables(Builtins builtins) {
+        count(builtins, "numscans", Kind.SCANS);
+        count(builtins, "tuples_inserted", Kind.INSERTED);
+        count(builtins, "tuples_updated", Kind.UPDATED);
+        count(builtins, "tuples_deleted", Kind.DELETED);
+        builtins.one(
+                        "pg_stat_get_tuples_returned",
+                        (call, oid) -> count(call, oid, Kind.READ) + count(call, oid, Kind.FETCHED))
+                .one("pg_stat_get_live_tuples", StatisticsFunctions::liveRows)
+                .one("pg_stat_get_mod_since_analyze", StatisticsFunctions::modifiedRows)
+                .one(
+                        "pg_stat_get_ins_since_vacuum",
+                        (call, oid) ->
+                                activity(call)
+                                        .countSince(
+                                                ResultValues.oid(oid),
+                                                Kind.INSERTED,
+                                                Event.VACUUM));
+        count(builtins, "tuples_fetched", Kind.FETCHED);
+        for (var event : Event.values()) {
+            var name = event.name().toLowerCase(Locale.ROOT);
+            builtins.one(
+                            "pg_stat_get_last_" + name + "_time",
+                            (call, oid) -> activity(call).last(ResultValues.oid(oid), event))
+                    .one(
+                            "pg_stat_get_" + name + "_count",
+                            (call, oid) -> activity(call).times(ResultValues.oid(oid), event))
+                    .one("pg_stat_get_last_auto" + name + "_time", (_, _) -> null)
+                    .one("pg_stat_get_auto" + name + "_count", (_, _) -> 0L);
+        }
+        // The store has no heap pages, so none of this ever happens.
+        for (var name :
+                List.of("dead_tuples", "tuples_hot_updated", "blocks_fetched", "blocks_hit")) {
+            builtins.one("pg_stat_get_" + name, (_, _) -> 0L);
+        }
+    }
+
+    private static long count(CallSite call, @Nullable Object relation, Kind kind) {
+        return activity(call).count(ResultValues.oid(relation), kind);
+    }
+
+    private static Object liveRows(CallSite call, @Nullable Object oid) {
+        var table = call.env().catalog().relation(ResultValues.oid(oid));
+        return table == null || table.storage() == 0 || table.kind() == RelationKind.SEQUENCE
+                ? 0L
+                : call.env().engine().sizes().liveRows(table);
+    }
+
+    private static Object modifiedRows(CallSite call, @Nullable Object oid) {
+        return Stream.of(Kind.INSERTED, Kind.UPDATED, Kind.DELETED)
+                .mapToLong(kind ->
+                        activity(call).countSince(ResultValues.oid(oid), kind, Event.ANALYZE))
+                .sum();
+    }
+
+    private static void count(Builtins builtins, String name, Kind kind) {
+        builtins.one("pg_stat_get_" + name, (call, oid) -> count(call, oid, kind));
+    }
+
+    private static TableActivity activity(CallSite call) {
+        return call.env().engine().activity();
+    }
+
+    /// As the views `pg_stat_database` and `pg_stat_database_conflicts` call it.
+    private static String column(String function) {
+        return switch (function) {
+            case "blocks_hit" -> "blks_hit";
+            case "blocks_fetched" -> "blks_read";
+            case "conflict_all" -> "conflicts";
+            case "conflict_startup_deadlock" -> "confl_deadlock";
+            case "stat_reset_time" -> "stats_reset";
+            default -> function.replace("tuples_", "tup_").replace("conflict_", "confl_");
+        };
+    }
+
+    private static List<Map<String, @Nullable Object>> read(CallSite call, String view) {
+        var env = call.env();
+        Relation relation =
+                Objects.requireNonNull(env.catalog().relation(BuiltInObjects.PG_CATALOG, view));
+        var found = new CheckedList<Map<String, @Nullable Object>>();
+        env.engine()
+                .systemTables()
+                .rows(relation.oid(), Map.of())
+                .forEachRemaining(row -> {
+                    var named = new HashMap<String, @Nullable Object>();
+                    for (var column : relation.columns()) {
+                        named.put(column.name(), row[column.number() - 1]);
+                    }
+                    found.add(named);
+                });
+        return found;
+    }
+
+    private static @Nullable Object ofDatabase(CallSite call, @Nullable Object oid, String column) {
+        var view = column.startsWith("confl_") ? "pg_stat_database_conflicts" : "pg_stat_database";
+        for (Map<String, @Nullable Object> row : read(call, view)) {
+            if (Objects.equals(row.get("datid"), oid)) {
+                return row.get(column);
+            }
+        }
+        return column.equals("numbackends") ? (Object) 0 : null;
+    }
+
+    /// A row with what the function's OUT parameters name.
+    private static PgRecord row(Procedure function, Map<String, @Nullable Object> values) {
+        var types = new CheckedList<Integer>();
+        var fields = new CheckedList<@Nullable Object>();
+        for (int i = 0; i < function.modes().length(); i++) {
+            if (function.modes().charAt(i) == 'o') {
+                types.add(function.allTypes().get(i));
+                fields.add(values.get(function.names().get(i)));
+            }
+        }
+        return ResultValues.row(
+                types.stream().mapToInt(Integer::intValue).toArray(), fields.toArray());
+    }
+
+    private static Iterator<@Nullable Object> rows(
+            String function, List<Map<String, @Nullable Object>> found) {
+        var procedure = BuiltInProcedures.named(function).getFirst();
+        var rows = new CheckedList<@Nullable Object>();
+        for (Map<String, @Nullable Object> values : found) {
+            rows.add(row(procedure, values));
+        }
+        return rows.iterator();
+    }
+
+    private static Iterator<@Nullable Object> all(CallSite call, String view) {
+        var function = view.equals("pg_locks") ? "pg_lock_status" : "pg_stat_get_wal_senders";
+        return rows(function, read(call, view));
+    }
+
+    /// One row also where there is no receiver, as PostgreSQL gives it.
+    private static Object receiver(CallSite call) {
+        var found = read(call, "pg_stat_wal_receiver");
+        return row(
+                BuiltInProcedures.named("pg_stat_get_wal_receiver").getFirst(),
+                found.isEmpty() ? Map.of() : found.getFirst());
+    }
+
+    private static Iterator<@Nullable Object> activity(
+            CallSite call, @Nullable Object[] arguments) {
+        var process = arguments[0];
+        var encryption = new HashMap<@Nullable Object, Map<String, @Nullable Object>>();
+        read(call, "pg_stat_ssl").forEach(row -> encryption.put(row.get("pid"), row));
+        var found = new CheckedList<Map<String, @Nullable Object>>();
+        for (Map<String, @Nullable Object> row : read(call, "pg_stat_activity")) {
+            if (process == null || process.equals(row.get("pid"))) {
+                var tls = encryption.getOrDefault(row.get("pid"), Map.of());
+                row.put("ssl", tls.get("ssl"));
+                row.put("sslversion", tls.get("version"));
+                row.put("sslcipher", tls.get("cipher"));
+                row.put("sslbits", tls.get("bits"));
+                row.put("gss_auth", false);
+                row.put("gss_enc", false);
+                found.add(row);
+            }
+        }
+        return rows("pg_stat_get_activity", found);
+    }
+
+    private static Object blockers(CallSite call, @Nullable Object process) {
+        int id = process instanceof Integer known ? known : 0;
+        @Nullable Object[] found =
+                call.env().session().backends().blockers(id).toArray(new @Nullable Object[0]);
+        return PgArray.of(Types.get(Oids.INT4), found);
+    }
+}

@@ -1,0 +1,110 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Trigger;
+import dev.mainstay.sql.function.BuiltInProcedures;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.service.StoredSqlDisplay;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/// `pg_get_triggerdef`: the statement that makes a trigger.
+final class TriggerDefinition {
+
+    private final CatalogView catalog;
+    private final StoredSqlDisplay texts;
+
+    /// Whether names in the search path stand alone.
+    private final boolean isPretty;
+
+    TriggerDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean isPretty) {
+        this.catalog = catalog;
+        this.texts = texts;
+        this.isPretty = isPretty;
+    }
+
+    String of(Relation table, Trigger trigger) {
+        var text = new StringBuilder("CREATE ");
+        text.append(trigger.isConstraint() ? "CONSTRAINT TRIGGER " : "TRIGGER ")
+                .append(IdentifierQuoting.quote(trigger.name()))
+                .append(
+                        trigger.isInstead()
+                                ? " INSTEAD OF "
+                                : trigger.isBefore() ? " BEFORE " : " AFTER ")
+                .append(events(table, trigger))
+                .append(" ON ")
+                .append(name(table));
+        if (trigger.isConstraint()) {
+            text.append(trigger.isDeferrable() ? "" : " NOT")
+                    .append(" DEFERRABLE INITIALLY ")
+                    .append(trigger.isDeferred() ? "DEFERRED" : "IMMEDIATE");
+        }
+        if (trigger.hasTables()) {
+            text.append(" REFERENCING")
+                    .append(transition(" OLD", trigger.oldTable()))
+                    .append(transition(" NEW", trigger.newTable()));
+        }
+        text.append(trigger.isForEachRow() ? " FOR EACH ROW" : " FOR EACH STATEMENT");
+        var condition = trigger.condition();
+        if (condition != null) {
+            text.append(" WHEN (")
+                    .append(texts.triggerCondition(condition, table, isPretty))
+                    .append(')');
+        }
+        return text.append(" EXECUTE FUNCTION ").append(call(trigger)).toString();
+    }
+
+    private static String transition(String which, @Nullable String name) {
+        return name == null ? "" : which + " TABLE AS " + IdentifierQuoting.quote(name);
+    }
+
+    private static String events(Relation table, Trigger trigger) {
+        var events = new StringJoiner(" OR ");
+        for (var event : TriggerEvent.values()) {
+            if (trigger.events().contains(event)) {
+                events.add(
+                        event.name()
+                                + (event == TriggerEvent.UPDATE ? columns(table, trigger) : ""));
+            }
+        }
+        return events.toString();
+    }
+
+    private static String columns(Relation table, Trigger trigger) {
+        if (trigger.columns().isEmpty()) {
+            return "";
+        }
+        var names = new StringJoiner(", ", " OF ", "");
+        trigger.columns().forEach(c -> names.add(IdentifierQuoting.quote(table.column(c).name())));
+        return names.toString();
+    }
+
+    private String name(Relation table) {
+        var schema = catalog.namespace(table.namespace());
+        var name = IdentifierQuoting.quote(table.name());
+        boolean isPlain =
+                isPretty && VisibleNames.isVisible(catalog, table.namespace(), table.name());
+        return isPlain || schema == null
+                ? name
+                : IdentifierQuoting.quote(schema.name()) + "." + name;
+    }
+
+    private String call(Trigger trigger) {
+        if (trigger.isForChanges()) {
+            return BuiltInProcedures.get(trigger.function()).name() + "()";
+        }
+        var function = catalog.routine(trigger.function());
+        if (function == null) {
+            return "???()";
+        }
+        var schema = catalog.namespace(function.namespace());
+        var arguments = new StringJoiner(", ", "(", ")");
+        trigger.arguments().forEach(text -> arguments.add("'" + text.replace("'", "''") + "'"));
+        boolean isVisible = catalog.searchPath().contains(function.namespace());
+        return (isVisible || schema == null ? "" : IdentifierQuoting.quote(schema.name()) + ".")
+                + IdentifierQuoting.quote(function.name())
+                + arguments;
+    }
+}

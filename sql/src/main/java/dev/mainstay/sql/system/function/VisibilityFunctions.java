@@ -1,0 +1,103 @@
+package dev.mainstay.sql.system.function;
+
+import static dev.mainstay.sql.system.function.ResultValues.oid;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.function.BuiltInOperators;
+import dev.mainstay.sql.function.Builtins;
+import dev.mainstay.sql.function.CallSite;
+import dev.mainstay.sql.function.ProcedureCatalog;
+import dev.mainstay.sql.type.PgType;
+import org.jspecify.annotations.Nullable;
+
+/// Whether names are found without their schema; who has an oid.
+final class VisibilityFunctions {
+
+    private static final int PG_CATALOG = 11;
+
+    private VisibilityFunctions() {}
+
+    static void register(Builtins builtins) {
+        builtins.one("pg_get_userbyid", VisibilityFunctions::user);
+        registerVisibility(builtins);
+    }
+
+    private static void registerVisibility(Builtins builtins) {
+        builtins.one("pg_table_is_visible", (call, id) -> isTableVisible(call, oid(id)))
+                .one("pg_type_is_visible", (call, id) -> isTypeVisible(call, oid(id)))
+                .one("pg_function_is_visible", (call, id) -> isFunctionVisible(call, oid(id)))
+                .one(
+                        "pg_operator_is_visible",
+                        (call, id) -> isBuiltInVisible(call, BuiltInOperators.of(oid(id))));
+        for (var kind :
+                new String[] {
+                    "collation",
+                    "conversion",
+                    "opclass",
+                    "opfamily",
+                    "ts_config",
+                    "ts_dict",
+                    "ts_parser",
+                    "ts_template"
+                }) {
+            builtins.one("pg_" + kind + "_is_visible", (call, id) -> isBuiltInVisible(call, id));
+        }
+        builtins.one("pg_statistics_obj_is_visible", (_, _) -> null);
+    }
+
+    private static Object user(CallSite call, @Nullable Object id) {
+        var role = call.env().catalog().role(oid(id));
+        return role == null ? "unknown (OID=" + id + ")" : role.name();
+    }
+
+    private static @Nullable Object isTableVisible(CallSite call, int oid) {
+        var catalog = call.env().catalog();
+        var relation = catalog.relation(oid);
+        if (relation != null) {
+            return VisibleNames.isVisible(catalog, relation.namespace(), relation.name());
+        }
+        var table = catalog.tableOfIndex(oid);
+        var index = table == null ? null : table.index(oid);
+        if (table == null || index == null) {
+            return null;
+        }
+        return VisibleNames.isVisible(catalog, table.namespace(), index.name());
+    }
+
+    private static @Nullable Object isTypeVisible(CallSite call, int oid) {
+        var catalog = call.env().catalog();
+        var type = catalog.type(oid);
+        return type == null ? null : isTypeVisible(catalog, type);
+    }
+
+    private static boolean isTypeVisible(CatalogView catalog, PgType type) {
+        for (int searched : catalog.searchPath()) {
+            if (catalog.type(searched, type.name()) != null) {
+                return searched == type.namespace();
+            }
+        }
+        return false;
+    }
+
+    /// Not if one with the same arguments comes first.
+    private static @Nullable Object isFunctionVisible(CallSite call, int oid) {
+        var catalog = call.env().catalog();
+        var procedure = ProcedureCatalog.of(catalog, oid);
+        if (procedure == null || procedure.namespace() == PG_CATALOG) {
+            return isBuiltInVisible(call, procedure);
+        }
+        for (int searched : catalog.searchPath()) {
+            for (var other : ProcedureCatalog.named(catalog, procedure.name())) {
+                if (other.namespace() == searched
+                        && other.argumentTypes().equals(procedure.argumentTypes())) {
+                    return other.oid() == oid;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static @Nullable Object isBuiltInVisible(CallSite call, @Nullable Object object) {
+        return object == null ? null : call.env().catalog().searchPath().contains(PG_CATALOG);
+    }
+}

@@ -1,0 +1,43 @@
+package dev.mainstay.sql.system.function;
+
+import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.type.IdentifierQuoting;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// How the search path of a catalog makes names.
+final class VisibleNames {
+
+    private VisibleNames() {}
+
+    static String schema(CatalogView catalog, int namespace) {
+        var schema = catalog.namespace(namespace);
+        return schema == null ? "" : IdentifierQuoting.quote(schema.name());
+    }
+
+    /// With its schema where the search path does not find it.
+    static String relation(CatalogView catalog, Relation relation) {
+        var name = IdentifierQuoting.quote(relation.name());
+        return isVisible(catalog, relation.namespace(), relation.name())
+                ? name
+                : schema(catalog, relation.namespace()) + "." + name;
+    }
+
+    /// Whether the search path finds this relation or index under its mere name.
+    static boolean isVisible(CatalogView catalog, int namespace, String name) {
+        for (int searched : catalog.searchPath()) {
+            if (catalog.relation(searched, name) != null
+                    || catalog.tableOfIndex(searched, name) != null) {
+                return searched == namespace;
+            }
+        }
+        return false;
+    }
+
+    static String options(Map<String, String> options) {
+        return options.entrySet().stream()
+                .map(option -> option.getKey() + "='" + option.getValue() + "'")
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,157 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.type.PgType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// What a broken constraint says: drivers read the names out of the fields, people and some
+/// libraries out of the text.
+final class ConstraintViolations {
+
+    private static final int FIELD_LENGTH_MAX = 64;
+
+    private final TableLayout layout;
+    private final Relation table;
+    private final Execution execution;
+
+    ConstraintViolations(TableLayout layout, Execution execution) {
+        this.layout = layout;
+        this.table = layout.table();
+        this.execution = execution;
+    }
+
+    SqlException notNull(Relation.Column column, @Nullable Object[] row) {
+        return new SqlException(
+                        SqlState.NOT_NULL_VIOLATION,
+                        "null value in column \"%s\" of relation \"%s\" violates not-null constraint"
+                                .formatted(column.name(), table.name()))
+                .withDetail(failingRow(row))
+                .about(schema(), table.name(), column.name(), null, null);
+    }
+
+    /// While the table gets another form.
+    SqlException hasNulls(Relation.Column column) {
+        return new SqlException(
+                        SqlState.NOT_NULL_VIOLATION,
+                        "column \"%s\" of relation \"%s\" contains null values"
+                                .formatted(column.name(), table.name()))
+                .about(schema(), table.name(), column.name(), null, null);
+    }
+
+    SqlException check(Relation.Constraint constraint, @Nullable Object[] row) {
+        return new SqlException(
+                        SqlState.CHECK_VIOLATION,
+                        "new row for relation \"%s\" violates check constraint \"%s\""
+                                .formatted(table.name(), constraint.name()))
+                .withDetail(failingRow(row))
+                .about(schema(), table.name(), null, null, constraint.name());
+    }
+
+    SqlException view(String view, @Nullable Object[] row) {
+        return new SqlException(
+                        SqlState.WITH_CHECK_OPTION_VIOLATION,
+                        "new row violates check option for view \"" + view + "\"")
+                .withDetail(failingRow(row));
+    }
+
+    SqlException duplicate(Relation.Index index, @Nullable Object[] values) {
+        return new SqlException(
+                        SqlState.UNIQUE_VIOLATION,
+                        "duplicate key value violates unique constraint \"%s\""
+                                .formatted(index.name()))
+                .withDetail(
+                        mayShow(index.parts().stream().map(Relation.Part::column).toList())
+                                ? "Key %s already exists.".formatted(key(index, values))
+                                : null)
+                .about(schema(), table.name(), null, null, index.name());
+    }
+
+    /// While a unique index is made.
+    SqlException duplicated(Relation.Index index, @Nullable Object[] values) {
+        return new SqlException(
+                        SqlState.UNIQUE_VIOLATION,
+                        "could not create unique index \"%s\"".formatted(index.name()))
+                .withDetail("Key %s is duplicated.".formatted(key(index, values)))
+                .about(schema(), table.name(), null, null, index.name());
+    }
+
+    /// `(a, b)=(1, 2)`.
+    private String key(Relation.Index index, @Nullable Object[] values) {
+        var names = new ArrayList<String>();
+        var types = new ArrayList<PgType>();
+        for (var part : index.parts()) {
+            var expression = part.expression();
+            names.add(
+                    expression == null
+                            ? table.column(part.column()).name()
+                            : execution.env().engine().storedSql().key(expression, table, true));
+            types.add(execution.type(part.type()));
+        }
+        return "(%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
+    }
+
+    /// Errors show only what the session's user could read.
+    private boolean mayShow(List<Integer> columns) {
+        int role = execution.env().session().backend().currentRole();
+        return AccessControl.mayRead(execution.catalog(), role, table, columns);
+    }
+
+    /// The columns of a foreign key or what they refer to, as `Key (a)=(1)`.
+    String key(List<Integer> columns, @Nullable Object[] values) {
+        if (!mayShow(columns)) {
+            return "Key";
+        }
+        var names = columns.stream().map(number -> table.column(number).name()).toList();
+        var types = columns.stream().map(number -> layout.types().get(number - 1)).toList();
+        return "Key (%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
+    }
+
+    private @Nullable String failingRow(@Nullable Object[] row) {
+        var names = new ArrayList<String>();
+        var types = new ArrayList<PgType>();
+        var values = new ArrayList<@Nullable Object>();
+        for (var column : table.columns()) {
+            if (!column.isDropped() && mayShow(List.of(column.number()))) {
+                names.add(column.name());
+                types.add(layout.types().get(column.number() - 1));
+                values.add(row[column.number() - 1]);
+            }
+        }
+        var shown = texts(types, values.toArray(), true);
+        if (mayShow(List.of(0))) {
+            return "Failing row contains (%s).".formatted(shown);
+        }
+        return names.isEmpty()
+                ? null
+                : "Failing row contains (%s) = (%s).".formatted(String.join(", ", names), shown);
+    }
+
+    private String texts(List<PgType> types, @Nullable Object[] values, boolean isCut) {
+        var texts = new ArrayList<String>();
+        for (int i = 0; i < types.size(); i++) {
+            var value = values[i];
+            var text =
+                    value == null
+                            ? "null"
+                            : types.get(i).codec().format(value, execution.formats());
+            texts.add(
+                    isCut && text.length() > FIELD_LENGTH_MAX
+                            ? text.substring(0, FIELD_LENGTH_MAX) + "..."
+                            : text);
+        }
+        return String.join(", ", texts);
+    }
+
+    String schema() {
+        Namespace namespace = execution.catalog().namespace(table.namespace());
+        return Objects.requireNonNull(namespace, "a table without a schema").name();
+    }
+}

@@ -1,0 +1,143 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.catalog.StoredForm;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.txn.Transaction.Row;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Locked tables as the transaction has them by now. A statement's catalog lacks what code within
+/// it has changed, such as where the rows of an emptied table lie. One statement's thread.
+final class CurrentTables {
+
+    private final Execution execution;
+
+    /// The command that the statement's catalog is of.
+    private final int begun;
+
+    private final Map<Integer, Read> read = new HashMap<>();
+
+    /// A descriptor as it was during `command`.
+    private record Read(int command, Row stored, Relation table) {}
+
+    CurrentTables(Execution execution) {
+        this.execution = execution;
+        begun = execution.transaction().seenCommand();
+    }
+
+    /// Null if it was dropped.
+    @Nullable Relation find(int oid) {
+        var seen = execution.catalog().relation(oid);
+        if (execution.transaction().lastCommand() == begun) {
+            return seen;
+        }
+        var now = newest(oid);
+        if (now == null) {
+            return null;
+        }
+        if (seen == null || now.stored.revision() == 0) {
+            return now.table;
+        }
+        // Others may have been faster than code that locked the table before the statement did.
+        if (!storages(now.table).containsAll(storages(seen))) {
+            throw changed(seen);
+        }
+        return seen;
+    }
+
+    /// One of its constraints; null if either was dropped.
+    ForeignKeyChecks.@Nullable Reference find(int table, Constraint constraint) {
+        var now = findWith(table, one -> own(one, constraint).isPresent());
+        return now == null
+                ? null
+                : new ForeignKeyChecks.Reference(now, own(now, constraint).orElseThrow());
+    }
+
+    private static Optional<Constraint> own(Relation table, Constraint constraint) {
+        return table.constraints().stream().filter(own -> own.oid() == constraint.oid()).findAny();
+    }
+
+    boolean hasTrigger(int table, int trigger) {
+        return findWith(table, one -> one.triggers().stream().anyMatch(own -> own.oid() == trigger))
+                != null;
+    }
+
+    /// Only the newest descriptor can tell that a rule is gone: the catalog may be older than it.
+    private @Nullable Relation findWith(int oid, Predicate<Relation> hasRule) {
+        var now = find(oid);
+        if (now != null && hasRule.test(now)) {
+            return now;
+        }
+        var newest = newest(oid);
+        return newest != null && hasRule.test(newest.table) ? newest.table : null;
+    }
+
+    private @Nullable Read newest(int oid) {
+        int command = execution.transaction().lastCommand();
+        var known = read.get(oid);
+        // A savepoint takes an own one back without any new command.
+        if (known != null && known.command == command && known.stored.revision() != 0) {
+            return known;
+        }
+        var key = CatalogKeys.relation(oid).bytes();
+        var stored = execution.transaction().getNewest(key);
+        if (stored == null) {
+            return null;
+        }
+        var object =
+                known != null && stored.isSame(known.stored)
+                        ? known.table
+                        : StoredForm.decode(key, stored.value(), stored.offset());
+        if (!(object instanceof Relation table)) {
+            return null;
+        }
+        // Layouts are kept for the catalog's own object.
+        var seen = execution.catalog().relation(oid);
+        var now = new Read(command, stored, seen != null && seen.equals(table) ? seen : table);
+        read.put(oid, now);
+        return now;
+    }
+
+    private static List<Integer> storages(Relation table) {
+        var storages = new ArrayList<>(List.of(table.storage()));
+        table.indexes().forEach(index -> storages.add(index.storage()));
+        return storages;
+    }
+
+    /// That the statement can write by what [#find] gave, once the table is locked for that.
+    void checkWritable(Relation table) {
+        // Code within the statement may have written the table first, by a newer descriptor.
+        var key = table.key().bytes();
+        var newest = execution.transaction().getNewest(key);
+        if (newest == null
+                || (newest.revision() != 0 && !newest.isSame(execution.transaction().get(key)))) {
+            throw changed(table);
+        }
+        for (var trigger : table.triggers()) {
+            if (!trigger.isForChanges()
+                    && execution.catalog().routine(trigger.function()) == null) {
+                throw new SqlException(
+                        SqlState.OBJECT_IN_USE,
+                        "cannot fire trigger \"%s\" in the statement that has created its function"
+                                .formatted(trigger.name()));
+            }
+        }
+    }
+
+    static SqlException changed(Relation table) {
+        return new SqlException(
+                SqlState.T_R_SERIALIZATION_FAILURE,
+                "could not serialize access due to a change of table \"%s\""
+                        .formatted(table.name()));
+    }
+}

@@ -1,0 +1,365 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.CatalogKeys;
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.catalog.Relation.Constraint;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.sql.type.ValueIdentity;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What a statement owes to foreign keys: each written row is remembered, and looked at when the
+/// statement has written all of them, or at the end of the transaction where the constraint is
+/// deferred. One statement's thread.
+final class ForeignKeyChecks {
+
+    private final Execution execution;
+    private final TableLayouts layouts;
+    private final RowNumbers numbers;
+    private final Map<Integer, Involved> involved = new HashMap<>();
+    private final Map<Integer, TableWriter> writers = new HashMap<>();
+    private final Deque<Runnable> due = new ArrayDeque<>();
+    final KeyConversion conversion;
+    private final Map<Integer, TableTriggers.Whole> armed = new HashMap<>();
+
+    private final Deque<Runnable> triggers = new ArrayDeque<>();
+    private final ParentCheck parents;
+    private final ReferentialActions children;
+    private final CurrentTables present;
+    private boolean isWriting;
+
+    /// The keys that a table has, and those that refer to it.
+    private record Involved(List<Constraint> own, List<Reference> references) {}
+
+    /// A foreign key of `child` that refers to another table.
+    record Reference(Relation child, Constraint constraint) {}
+
+    ForeignKeyChecks(Execution execution, TableLayouts layouts, RowNumbers numbers) {
+        this.execution = execution;
+        this.layouts = layouts;
+        this.numbers = numbers;
+        conversion = new KeyConversion(execution);
+        parents = new ParentCheck(execution, this, true);
+        children = new ReferentialActions(execution, this);
+        present = new CurrentTables(execution);
+    }
+
+    TableLayout layout(Relation table) {
+        return layouts.of(table, execution::type);
+    }
+
+    /// For tables that the statement does not name: they stay as they are until no key is due.
+    TableWriter writer(Relation table) {
+        return writers.computeIfAbsent(table.oid(), _ -> newWriter(table));
+    }
+
+    private TableWriter newWriter(Relation table) {
+        beginWriting(children, table);
+        present.checkWritable(table);
+        var rules = execution.env().engine().tableRules().of(table);
+        return new TableWriter(layout(table), rules, execution, numbers, this);
+    }
+
+    /// Of a table that is about to be written: 40001 if DDL was faster.
+    void beginWriting(Relation table) {
+        beginWriting(this, table);
+    }
+
+    private void beginWriting(Object writer, Relation table) {
+        var transaction = execution.transaction();
+        if (!transaction.relyOnTable(table.oid(), table.key().bytes())) {
+            throw CurrentTables.changed(table);
+        }
+        transaction.tables().beginWriting(writer, table.oid());
+        if (!isWriting) {
+            isWriting = true;
+            execution.onClose(() -> {
+                transaction.tables().endWriting(children);
+                transaction.tables().endWriting(this);
+            });
+        }
+    }
+
+    /// The same of one in which parents or children will be looked for.
+    private void keep(int table) {
+        if (!keep(execution.transaction(), table)) {
+            throw CurrentTables.changed(
+                    Objects.requireNonNull(execution.catalog().relation(table)));
+        }
+    }
+
+    /// False if DDL was faster.
+    static boolean keep(Transaction transaction, int table) {
+        return transaction
+                .tables()
+                .use(table, CatalogKeys.relation(table).bytes(), TableLockMode.ROW_SHARE);
+    }
+
+    private Involved involved(Relation table) {
+        return involved.computeIfAbsent(table.oid(), _ -> find(table));
+    }
+
+    private Involved find(Relation table) {
+        var own =
+                table.constraints().stream()
+                        .filter(c -> c.kind() == ConstraintKind.FOREIGN_KEY)
+                        .toList();
+        var references = new ArrayList<Reference>();
+        for (var child : execution.catalog().referencing(table.oid())) {
+            for (var constraint : child.constraints()) {
+                var foreign = constraint.foreign();
+                if (foreign != null && foreign.table() == table.oid()) {
+                    references.add(new Reference(child, constraint));
+                }
+            }
+        }
+        boolean isResting =
+                (!own.isEmpty() || !references.isEmpty()) && execution.env().isReplicaSession();
+        return isResting ? new Involved(List.of(), List.of()) : new Involved(own, references);
+    }
+
+    void inserted(TableLayout layout, @Nullable Object[] row) {
+        for (var constraint : involved(layout.table()).own) {
+            owe(constraint, layout, row);
+        }
+    }
+
+    private void owe(Constraint constraint, TableLayout layout, @Nullable Object[] row) {
+        @Nullable Object[] values = values(constraint.columns(), row);
+        if (parents.isNeeded(constraint, layout, values)) {
+            keep(Objects.requireNonNull(constraint.foreign()).table());
+            later(constraint, layout.table().oid(), () -> checkParent(constraint, layout, values));
+        }
+    }
+
+    private void checkParent(Constraint constraint, TableLayout child, @Nullable Object[] values) {
+        var reference = present.find(child.table().oid(), constraint);
+        if (reference == null) {
+            return;
+        }
+        var parent = present.find(foreign(reference).table());
+        if (parent == null) {
+            throw CurrentTables.changed(child.table());
+        }
+        parents.check(reference.constraint, child, parent, values);
+    }
+
+    void updated(TableLayout layout, @Nullable Object[] before, @Nullable Object[] now) {
+        var found = involved(layout.table());
+        for (var constraint : found.own) {
+            if (differ(layout, constraint.columns(), before, now)) {
+                owe(constraint, layout, now);
+            }
+        }
+        for (var reference : found.references) {
+            var columns = foreign(reference).columns();
+            // An action also follows a key that is only spelled differently, as 1.0 and 1.00 are.
+            boolean isRespelled =
+                    foreign(reference).onUpdate() != ForeignKeyAction.NO_ACTION
+                            && columns.stream()
+                                    .anyMatch(
+                                            c -> !ValueIdentity.isSame(before[c - 1], now[c - 1]));
+            if (isRespelled || differ(layout, columns, before, now)) {
+                gone(layout, reference, values(columns, before), values(columns, now));
+            }
+        }
+    }
+
+    void deleted(TableLayout layout, @Nullable Object[] row) {
+        for (var reference : involved(layout.table()).references) {
+            gone(layout, reference, values(foreign(reference).columns(), row), null);
+        }
+    }
+
+    /// @param now the key's new values, null if the row was deleted
+    private void gone(
+            TableLayout parent,
+            Reference reference,
+            @Nullable Object[] key,
+            @Nullable Object @Nullable [] now) {
+        for (var value : key) {
+            if (value == null) {
+                return;
+            }
+        }
+        keep(reference.child.oid());
+        ForeignKeyAction action =
+                now == null ? foreign(reference).onDelete() : foreign(reference).onUpdate();
+        if (action == ForeignKeyAction.NO_ACTION) {
+            later(
+                    reference.constraint,
+                    parent.table().oid(),
+                    refusal(parent, reference, key, true));
+        } else if (action == ForeignKeyAction.RESTRICT) {
+            due.add(refusal(parent, reference, key, false));
+        } else {
+            due.add(ifStill(reference, still -> follow(parent, still, key, now, action)));
+            if (action == ForeignKeyAction.SET_DEFAULT) {
+                // A child whose default was the key as well still refers to it.
+                due.add(refusal(parent, reference, key, true));
+            }
+        }
+    }
+
+    private Runnable refusal(
+            TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
+        return ifStill(reference, still -> children.refuse(parent, still, key, isLenient));
+    }
+
+    /// The transaction may change the other table until this runs, or drop the key.
+    private Runnable ifStill(Reference reference, Consumer<Reference> action) {
+        return () -> {
+            var still = present.find(reference.child.oid(), reference.constraint);
+            if (still != null) {
+                action.accept(still);
+            }
+        };
+    }
+
+    private void follow(
+            TableLayout parent,
+            Reference reference,
+            @Nullable Object[] key,
+            @Nullable Object @Nullable [] now,
+            ForeignKeyAction action) {
+        parents.expectChanges();
+        children.follow(parent, reference, key, now, action);
+    }
+
+    /// Whether `child` has a row with these values now.
+    boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
+        // It may have lost an index.
+        var now = Objects.requireNonNull(present.find(child.oid()));
+        return !children.find(
+                        new Reference(now, constraint), values, Transaction.Strength.KEY_SHARE)
+                .isEmpty();
+    }
+
+    static Relation.Foreign foreign(Reference reference) {
+        var foreign = reference.constraint.foreign();
+        if (foreign == null) {
+            throw new AssertionError("no foreign key: " + reference.constraint.name());
+        }
+        return foreign;
+    }
+
+    /// At the end of the statement, or of the transaction if the constraint is deferred.
+    ///
+    /// @param table that must not be altered while the check waits; 0 for none
+    void later(Constraint constraint, int table, Runnable check) {
+        boolean isDeferred =
+                constraint.isDeferrable()
+                        && execution
+                                .transaction()
+                                .deferred()
+                                .isDeferred(constraint.oid(), constraint.isDeferred());
+        if (isDeferred) {
+            Runnable anew =
+                    () -> {
+                        parents.forget();
+                        check.run();
+                    };
+            execution.transaction().deferred().add(constraint.oid(), table, anew);
+        } else {
+            due.add(check);
+        }
+    }
+
+    /// Does what is due now; following a key may write more rows, which may owe more.
+    void settle() {
+        var transaction = execution.transaction();
+        runAll(due);
+        transaction.tables().endWriting(children);
+        writers.clear();
+        runAll(triggers);
+        transaction.settleLocks();
+        transaction.tables().endWriting(this);
+    }
+
+    private void runAll(Deque<Runnable> waiting) {
+        for (var next = waiting.poll(); next != null; next = waiting.poll()) {
+            execution.checkCancelled();
+            try {
+                next.run();
+            } catch (SqlException e) {
+                throw execution.transaction().writerLocks().inOrder(e);
+            }
+        }
+    }
+
+    /// Null for a table without triggers: it pays nothing.
+    @Nullable TableTriggers triggers(TableLayout layout) {
+        var table = layout.table();
+        return table.triggers().isEmpty()
+                ? null
+                : new TableTriggers(
+                        layout,
+                        execution,
+                        this,
+                        armed.computeIfAbsent(table.oid(), _ -> new TableTriggers.Whole()));
+    }
+
+    /// A trigger that waits shall not run.
+    void cancel(Runnable call) {
+        triggers.removeLastOccurrence(call);
+    }
+
+    /// Runs a trigger when the statement has written all and its keys are found right, or before
+    /// the commit if it is deferred.
+    void afterwards(Relation table, Relation.Trigger trigger, Runnable call) {
+        boolean isDeferred =
+                trigger.isDeferrable()
+                        && execution
+                                .transaction()
+                                .deferred()
+                                .isDeferred(trigger.oid(), trigger.isDeferred());
+        if (isDeferred) {
+            execution.env().session().backend().checkNotRestricted("fire deferred trigger");
+            Runnable unlessDropped =
+                    () -> {
+                        if (present.hasTrigger(table.oid(), trigger.oid())) {
+                            call.run();
+                        }
+                    };
+            execution.transaction().deferred().add(trigger.oid(), table.oid(), unlessDropped);
+        } else {
+            // Its table stays as it is until then, also one that the statement does not name.
+            execution.transaction().tables().beginWriting(this, table.oid());
+            triggers.add(call);
+        }
+    }
+
+    static @Nullable Object[] values(List<Integer> columns, @Nullable Object[] row) {
+        @Nullable Object[] values = new @Nullable Object[columns.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = row[columns.get(i) - 1];
+        }
+        return values;
+    }
+
+    private static boolean differ(
+            TableLayout layout,
+            List<Integer> columns,
+            @Nullable Object[] before,
+            @Nullable Object[] now) {
+        for (int column : columns) {
+            var codec = layout.types().get(column - 1).codec();
+            if (!codec.isEqual(before[column - 1], now[column - 1])) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,370 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.execute.Evaluator;
+import dev.mainstay.sql.execute.Execution;
+import dev.mainstay.sql.execute.expression.Evaluators;
+import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.kind.TriggerEvent;
+import dev.mainstay.sql.query.Expr;
+import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
+import dev.mainstay.sql.txn.Transaction.Row;
+import dev.mainstay.sql.txn.Transaction.Strength;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// What happens to rows that refer to a key which is no longer there: they forbid it, or follow.
+final class ReferentialActions {
+
+    private final Execution execution;
+    private final ForeignKeyChecks keys;
+
+    /// A row that refers to the key.
+    record Child(byte[] key, Row stored, @Nullable Object[] row) {}
+
+    ReferentialActions(Execution execution, ForeignKeyChecks keys) {
+        this.execution = execution;
+        this.keys = keys;
+    }
+
+    /// @param isLenient whether it is enough that the parent has the key again by now
+    void refuse(
+            TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
+        if (isLenient && isThere(parent, reference, key)) {
+            return;
+        }
+        if (find(parent, reference, key, Strength.KEY_SHARE).isEmpty()) {
+            return;
+        }
+        var constraint = reference.constraint();
+        var violations = new ConstraintViolations(parent, execution);
+        throw new SqlException(
+                        SqlState.FOREIGN_KEY_VIOLATION,
+                        ("update or delete on table \"%s\" violates foreign key constraint \"%s\""
+                                        + " on table \"%s\"")
+                                .formatted(
+                                        parent.table().name(),
+                                        constraint.name(),
+                                        reference.child().name()))
+                .withDetail(
+                        "%s is still referenced from table \"%s\"."
+                                .formatted(
+                                        violations.key(
+                                                ForeignKeyChecks.foreign(reference).columns(), key),
+                                        reference.child().name()))
+                .about(
+                        new ConstraintViolations(keys.layout(reference.child()), execution)
+                                .schema(),
+                        reference.child().name(),
+                        null,
+                        null,
+                        constraint.name());
+    }
+
+    private boolean isThere(TableLayout parent, Reference reference, @Nullable Object[] key) {
+        var index = parent.keys(reference.constraint().index());
+        var columns = ForeignKeyChecks.foreign(reference).columns();
+        @Nullable Object[] values = new @Nullable Object[key.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = key[columns.indexOf(index.index().parts().get(i).column())];
+        }
+        var entry = index.prefix(new KeySink(), values, values.length).toByteArray();
+        return execution.transaction().getNewest(entry) != null;
+    }
+
+    /// CASCADE (c), SET NULL (n), SET DEFAULT (d), as the owner of the child.
+    ///
+    /// @param now the key's new values, null if its row was deleted
+    void follow(
+            TableLayout parent,
+            Reference reference,
+            @Nullable Object[] key,
+            @Nullable Object @Nullable [] now,
+            ForeignKeyAction action) {
+        execution
+                .env()
+                .session()
+                .backend()
+                .runAs(
+                        reference.child().owner(),
+                        () -> change(parent, reference, key, now, action));
+    }
+
+    private void change(
+            TableLayout parent,
+            Reference reference,
+            @Nullable Object[] key,
+            @Nullable Object @Nullable [] now,
+            ForeignKeyAction action) {
+        var writer = keys.writer(reference.child());
+        var columns = reference.constraint().columns();
+        TriggerEvent event =
+                action == ForeignKeyAction.CASCADE && now == null
+                        ? TriggerEvent.DELETE
+                        : TriggerEvent.UPDATE;
+        if (writer.triggers != null) {
+            writer.triggers.setUpdated(columns);
+            writer.triggers.enter(event);
+        }
+        var strength = event == TriggerEvent.DELETE ? Strength.UPDATE : Strength.NO_KEY_UPDATE;
+        for (var child : find(parent, reference, key, strength)) {
+            execution.checkCancelled();
+            if (event == TriggerEvent.DELETE) {
+                if (prepare(writer, TriggerEvent.DELETE, child, null)) {
+                    writer.delete(child.key, child.row);
+                }
+                continue;
+            }
+            @Nullable Object[] row = child.row.clone();
+            for (int i = 0; i < columns.size(); i++) {
+                int column = columns.get(i);
+                if (action == ForeignKeyAction.CASCADE && now != null) {
+                    row[column - 1] = assigned(parent, reference, i, now[i]);
+                } else if (isSet(reference, column)) {
+                    row[column - 1] =
+                            action == ForeignKeyAction.SET_NULL
+                                    ? null
+                                    : defaultOf(reference, column);
+                }
+            }
+            if (prepare(writer, TriggerEvent.UPDATE, child, row)) {
+                writer.complete(row);
+                writer.update(child.key, child.row, row);
+            }
+        }
+        if (writer.triggers != null) {
+            writer.triggers.leave(event);
+        }
+    }
+
+    /// The statement may have written the row before it was found, but no trigger since.
+    private boolean prepare(
+            TableWriter writer,
+            TriggerEvent event,
+            Child child,
+            @Nullable Object @Nullable [] now) {
+        if (!writer.prepareChange(event, child.row, now)) {
+            return false;
+        }
+        if (writer.triggers != null
+                && !child.stored.isSame(execution.transaction().getNewest(child.key))) {
+            throw TableWriter.changedByTrigger(event);
+        }
+        return true;
+    }
+
+    /// A new value of the parent, as an UPDATE would convert it for the child.
+    private @Nullable Object assigned(
+            TableLayout parent, Reference reference, int place, @Nullable Object value) {
+        int from = ForeignKeyChecks.foreign(reference).columns().get(place);
+        int to = reference.constraint().columns().get(place);
+        var source = parent.table().column(from);
+        var target = reference.child().column(to);
+        if (source.type() == target.type() && source.typmod() == target.typmod()) {
+            return value;
+        }
+        var conversion =
+                execution
+                        .env()
+                        .engine()
+                        .tableRules()
+                        .assigned(new Expr.Slot(0, 0, source.type(), source.typmod()), target);
+        return Evaluators.compile(conversion, execution)
+                .value(new @Nullable Object[] {value}, Evaluator.NO_ROW);
+    }
+
+    private @Nullable Object defaultOf(Reference reference, int column) {
+        var expression = execution.env().engine().tableRules().defaultOf(reference.child(), column);
+        return expression == null
+                ? null
+                : Evaluators.compile(expression, execution)
+                        .value(Evaluator.NO_ROW, Evaluator.NO_ROW);
+    }
+
+    private static boolean isSet(Reference reference, int column) {
+        var only = ForeignKeyChecks.foreign(reference).setColumns();
+        return only.isEmpty() || only.contains(column);
+    }
+
+    /// Those that refer to the parent's key.
+    private List<Child> find(
+            TableLayout parent, Reference reference, @Nullable Object[] key, Strength strength) {
+        var layout = keys.layout(reference.child());
+        var own = reference.constraint().columns();
+        var referred = ForeignKeyChecks.foreign(reference).columns();
+        @Nullable Object[] sought = new @Nullable Object[key.length];
+        boolean isOneToOne = true;
+        boolean hasAll = true;
+        for (int i = 0; i < key.length; i++) {
+            var child = layout.types().get(own.get(i) - 1);
+            var type = parent.types().get(referred.get(i) - 1);
+            isOneToOne &= keys.conversion.areOneToOne(child, type);
+            sought[i] = keys.conversion.toChild(key[i], type, child);
+            hasAll &= sought[i] != null;
+        }
+        if (isOneToOne) {
+            return hasAll ? find(reference, sought, strength) : List.of();
+        }
+        return find(reference, null, row -> equals(parent, layout, reference, row, key), strength);
+    }
+
+    private boolean equals(
+            TableLayout parent,
+            TableLayout child,
+            Reference reference,
+            @Nullable Object[] row,
+            @Nullable Object[] key) {
+        var own = reference.constraint().columns();
+        var referred = ForeignKeyChecks.foreign(reference).columns();
+        for (int i = 0; i < key.length; i++) {
+            var type = parent.types().get(referred.get(i) - 1);
+            var value =
+                    keys.conversion.toParent(
+                            row[own.get(i) - 1], child.types().get(own.get(i) - 1), type);
+            if (value == null || !type.codec().isEqual(value, key[i])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Those with these values of their own.
+    List<Child> find(Reference reference, @Nullable Object[] key, Strength strength) {
+        var layout = keys.layout(reference.child());
+        return find(reference, key, row -> refers(layout, reference, row, key), strength);
+    }
+
+    /// Children as they are now, locked. Nobody may add one until the commit, which is checked.
+    ///
+    /// @param key what an index can look for; null to read all rows
+    /// @param strength KEY_SHARE asks only whether there is a child, and gives one at most
+    private List<Child> find(
+            Reference reference,
+            @Nullable Object @Nullable [] key,
+            Predicate<@Nullable Object[]> test,
+            Strength strength) {
+        var layout = keys.layout(reference.child());
+        var index = key == null ? null : index(layout, reference.constraint().columns());
+        byte[] from;
+        if (index == null || key == null) {
+            from = TableLayout.prefix(layout.table().storage());
+        } else {
+            @Nullable Object[] values = new @Nullable Object[key.length];
+            for (int i = 0; i < values.length; i++) {
+                int column = index.index().parts().get(i).column();
+                values[i] = key[reference.constraint().columns().indexOf(column)];
+            }
+            from = index.prefix(new KeySink(), values, values.length).toByteArray();
+        }
+        var transaction = execution.transaction();
+        // The commit need not rely on the range: whoever adds a child locks its parent.
+        // One that is gone when its lock comes may have moved, or others may lie behind it.
+        var gone = new HashSet<Key>();
+        int atMost = strength == Strength.KEY_SHARE ? 1 : Integer.MAX_VALUE;
+        while (true) {
+            var candidates = candidates(layout, index, from, test, gone, atMost);
+            var found = new ArrayList<Child>();
+            for (var candidate : candidates) {
+                transaction.lock(candidate, strength, Wait.BLOCK);
+                var now = read(layout, candidate);
+                if (now != null && test.test(now.row)) {
+                    if (strength != Strength.KEY_SHARE) {
+                        transaction.expectRevision(now.key, now.stored.revision());
+                    }
+                    found.add(now);
+                } else {
+                    gone.add(Key.wrap(candidate));
+                }
+            }
+            if (found.size() == candidates.size()) {
+                return found;
+            }
+        }
+    }
+
+    /// The keys of the rows that are children in one state, the newest.
+    ///
+    /// @param from the beginning of their entries in `index`, or of all rows
+    private List<byte[]> candidates(
+            TableLayout layout,
+            @Nullable IndexKeys index,
+            byte[] from,
+            Predicate<@Nullable Object[]> test,
+            Set<Key> except,
+            int atMost) {
+        var found = new ArrayList<byte[]>();
+        try (var rows = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
+            while (found.size() < atMost && rows.next()) {
+                execution.checkCancelled();
+                var key =
+                        index == null || index.index().holdsRows()
+                                ? rows.key()
+                                : IndexKeys.rowKey(
+                                        layout.table().storage(),
+                                        rows.key(),
+                                        rows.value(),
+                                        rows.valueOffset());
+                boolean refers =
+                        index != null
+                                || test.test(decode(layout, key, rows.value(), rows.valueOffset()));
+                if (refers && !except.contains(Key.wrap(key))) {
+                    found.add(key);
+                }
+            }
+        }
+        return found;
+    }
+
+    private @Nullable Child read(TableLayout layout, byte[] key) {
+        var row = execution.transaction().getNewest(key);
+        return row == null
+                ? null
+                : new Child(key, row, decode(layout, key, row.value(), row.offset()));
+    }
+
+    private static @Nullable Object[] decode(
+            TableLayout layout, byte[] key, byte[] value, int offset) {
+        @Nullable Object[] values = new @Nullable Object[layout.codec().columns()];
+        layout.codec().decodeAll(key, value, offset, values);
+        return values;
+    }
+
+    private boolean refers(
+            TableLayout layout,
+            Reference reference,
+            @Nullable Object[] row,
+            @Nullable Object[] key) {
+        var columns = reference.constraint().columns();
+        for (int i = 0; i < key.length; i++) {
+            var codec = layout.types().get(columns.get(i) - 1).codec();
+            var value = row[columns.get(i) - 1];
+            var sought = key[i];
+            if (value == null || sought == null || codec.compare(value, sought) != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// A whole index whose first columns are those of the key, in any order.
+    private static @Nullable IndexKeys index(TableLayout layout, List<Integer> columns) {
+        for (var index : layout.table().indexes()) {
+            var parts = index.parts();
+            if (index.isValid() && index.predicate() == null && parts.size() >= columns.size()) {
+                var first = parts.subList(0, columns.size());
+                if (columns.stream().allMatch(c -> first.stream().anyMatch(p -> p.column() == c))) {
+                    return layout.keys(index.oid());
+                }
+            }
+        }
+        return null;
+    }
+}

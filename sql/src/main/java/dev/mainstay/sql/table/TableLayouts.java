@@ -1,0 +1,41 @@
+package dev.mainstay.sql.table;
+
+import dev.mainstay.sql.catalog.Relation;
+import dev.mainstay.sql.memory.BoundedCache;
+import dev.mainstay.sql.type.PgType;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The layouts of tables that were used, by descriptor. Any thread.
+public final class TableLayouts {
+
+    private static final long CACHED_BYTES_MAX = 48 << 20;
+
+    private final BoundedCache<Same, TableLayout> known = new BoundedCache<>(CACHED_BYTES_MAX);
+
+    /// A descriptor as this very object: uncommitted ones may have the same number and version.
+    private record Same(Relation table) {
+
+        @Override
+        @SuppressWarnings("ReferenceEquality") // what it is for
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Same same && same.table == table;
+        }
+
+        @Override
+        public int hashCode() {
+            return System.identityHashCode(table);
+        }
+    }
+
+    public TableLayout of(Relation table, IntFunction<PgType> typeOf) {
+        // Descriptors are shared by everybody who sees the same catalog, so most look-ups find it.
+        var layout = known.get(new Same(table));
+        if (layout == null || !layout.isOf(typeOf)) {
+
+            layout = new TableLayout(table, typeOf);
+            known.put(new Same(table), layout);
+        }
+        return layout;
+    }
+}

@@ -1,0 +1,428 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/// The locks that this node grants while it leads, to its own sessions and to those of other nodes.
+/// Any thread.
+///
+/// The goal: if somebody else may have had a lock meanwhile, its former holder commits nothing.
+///
+/// - A commit names the term in which its locks are held, and is void in any other term.
+/// - Within a term, the leader annuls the commits of another node before it takes that node's locks
+///   away: [#revoke].
+/// - A new term begins with a grace period, in which the leader grants nothing and the members
+///   reclaim the locks of the previous leader. A later reclaim succeeds if the history of the term
+///   shows no conflicting lock.
+public final class LeaderLocks {
+    private static final long POLL_NANOS = 1_000_000;
+
+    /// All writers poll at this rate, while the election needs the processor.
+    private static final long TURN_NANOS = 10_000_000;
+
+    /// A transaction that takes and gives back no lock for so long waits for its client.
+    private static final long STILL_NANOS = 200_000_000;
+
+    /// For how long a new leader keeps the history of its locks.
+    private static final long HISTORY_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private final ReplicatedStore replica;
+    private final Runnable ownReclaims;
+    private final LockTable table = new LockTable();
+    private final DescriptorRenewals renewals;
+
+    /// The numbers of open transactions of other nodes that write to the log.
+    private final Set<Long> foreign = ConcurrentHashMap.newKeySet();
+
+    /// How many owners have begun to write to the log.
+    private final AtomicInteger committing = new AtomicInteger();
+
+    /// The newest term in which this node has led. Volatile: written under `this`.
+    private volatile Term newest = new Term(0, 0, 0, new CountDownLatch(0));
+
+    /// Volatile: written by the thread that hands the leadership over.
+    private volatile HandOver handOver = HandOver.NONE;
+
+    /// @param previous the term of the last leader before it; 0 if that is not known
+    /// @param grace open once the members have reclaimed their locks
+    private record Term(long number, long previous, long beganNanos, CountDownLatch grace) {}
+
+    private enum HandOver {
+        NONE,
+        /// Transactions that have not begun to write wait.
+        DRAINING,
+        /// Commits wait too.
+        SEALED
+    }
+
+    /// @param ownReclaims has the sessions of this node reclaim their locks
+    LeaderLocks(ReplicatedStore replica, Runnable ownReclaims) {
+        this.ownReclaims = ownReclaims;
+        this.replica = replica;
+        renewals = new DescriptorRenewals(replica);
+    }
+
+    private Term enter(long number) {
+        if (newest.number < number) {
+            begin(number);
+        }
+        var term = newest;
+        if (number == 0 || term.number != number) {
+            throw new LockOwner.LostException();
+        }
+        return term;
+    }
+
+    private synchronized void begin(long number) {
+        if (newest.number >= number) {
+            return;
+        }
+        table.beginTerm(number);
+        renewals.forget();
+        var grace = new CountDownLatch(1);
+        newest = new Term(number, replica.termBefore(number), System.nanoTime(), grace);
+        Thread.ofVirtual()
+                .name("sql-lock-grace")
+                .start(() -> {
+                    try {
+                        replica.awaitReclaims(number);
+                        ownReclaims.run();
+                    } finally {
+                        grace.countDown();
+                    }
+                });
+    }
+
+    /// To be called often. Begins the grace period as soon as this node leads. Never blocks.
+    void followTerm() {
+        long number = replica.term();
+        if (newest.number < number) {
+            begin(number);
+        } else if (System.nanoTime() - newest.beganNanos > HISTORY_NANOS) {
+            forgetHistory();
+        }
+    }
+
+    private synchronized void forgetHistory() {
+        if (System.nanoTime() - newest.beganNanos > HISTORY_NANOS) {
+            table.forgetHistory();
+        }
+    }
+
+    /// Waits a moment for the grace period to end; false if it has not, or another node leads.
+    boolean awaitServing() {
+        return awaitUntil(System.nanoTime() + STILL_NANOS, this::isServing);
+    }
+
+    /// Whether this node leads, and the members have reclaimed their locks.
+    private boolean isServing() {
+        followTerm();
+        var term = newest;
+        return term.number == replica.term() && term.grace.getCount() == 0;
+    }
+
+    /// Prepares a planned change of leader. Transactions that write get `patience` to end, unless
+    /// they wait for their clients; new ones wait for the next leader. Then commits wait too, so
+    /// that none is on its way when the term changes. Run the answer when the change is done, or
+    /// has failed.
+    public Runnable holdBack(Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        awaitUntil(end, this::isServing);
+        handOver = HandOver.DRAINING;
+        for (int held = table.rowLocks(); held > 0; held = table.rowLocks()) {
+            int before = held;
+            long still = System.nanoTime() + STILL_NANOS;
+            if (!awaitUntil(still - end < 0 ? still : end, () -> table.rowLocks() != before)) {
+                break;
+            }
+        }
+        if (replica.allows(Feature.FENCED_LOCKS)) {
+            handOver = HandOver.SEALED;
+            awaitUntil(System.nanoTime() + STILL_NANOS, () -> committing.get() == 0);
+        }
+        return () -> handOver = HandOver.NONE;
+    }
+
+    /// False if the time is over first, or another node leads.
+    private boolean awaitUntil(long endNanos, BooleanSupplier condition) {
+        while (replica.term() != 0 && System.nanoTime() - endNanos < 0) {
+            if (condition.getAsBoolean()) {
+                return true;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        return false;
+    }
+
+    /// An owner for a session of this node, which has led in `term` a moment ago.
+    LockOwner open(long term, int session) {
+        return new Owner(enter(term), session, false);
+    }
+
+    /// An owner whose locks are among the sessions of this node, whoever leads.
+    LockOwner openOnNode(int session) {
+        var always = new Term(LockTable.EVERY_TERM, 0, 0, new CountDownLatch(0));
+        return new Owner(always, session, false);
+    }
+
+    /// An owner for a session of another node; [LockOwner.LostException] if this one does not lead.
+    ///
+    /// @param term in which the other node believes this one to lead; 0 for any
+    public Owner openForeign(long term, int session) {
+        long now = replica.term();
+        return new Owner(enter(term == 0 || term == now ? now : 0), session, true);
+    }
+
+    /// Whether another node still carries out the transaction of this number.
+    boolean isForeign(long id) {
+        return foreign.contains(id);
+    }
+
+    /// See [LockTable#blockers].
+    public List<Integer> blockers(int session) {
+        return table.blockers(session);
+    }
+
+    /// See [LockTable#show].
+    List<LockStatus> show(IntPredicate sessions) {
+        return table.show(sessions);
+    }
+
+    /// Takes the locks of another node away, which is gone or silent. First the log learns it, so
+    /// that the node can neither commit under these locks nor reclaim them from a later leader.
+    ///
+    /// @param lease see [LockOwner.Tenure]; null for a node of an older build
+    public void revoke(@Nullable TxnId lease, Collection<Owner> owners) {
+        renewals.forget();
+        boolean isLeaseOver = false;
+        for (var owner : owners) {
+            if (lease != null && !isLeaseOver && !owner.isLost()) {
+                annul(lease, owner);
+                isLeaseOver = true;
+            }
+            owner.guarded.forEach(id -> annul(id, owner));
+        }
+        owners.forEach(Owner::release);
+    }
+
+    private void annul(TxnId id, Owner owner) {
+        while (!owner.isLost()) {
+            try {
+                replica.annul(id);
+                return;
+            } catch (SqlException _) {
+                // As long as this node leads, somebody may rely on the annulment.
+                LockSupport.parkNanos(TURN_NANOS);
+            }
+        }
+    }
+
+    /// An owner in this node's lock table.
+    public final class Owner implements LockOwner {
+        private final LockTable.Owner owner;
+        private final Term term;
+        private final boolean isForeign;
+
+        /// The ids under which another node may commit with these locks.
+        private final Set<TxnId> guarded;
+
+        private final AtomicBoolean isCommitting = new AtomicBoolean();
+
+        /// Volatile: another node's requests are served by several threads.
+        private volatile boolean isWriting;
+
+        private Owner(Term term, int session, boolean isForeign) {
+            this.owner = new LockTable.Owner(term.number, session);
+            this.term = term;
+            this.isForeign = isForeign;
+            guarded = isForeign ? ConcurrentHashMap.newKeySet() : Set.of();
+        }
+
+        @Override
+        public Tenure tenure() {
+            return new Tenure(term.number, null, 0);
+        }
+
+        @Override
+        public boolean take(LockRequest request, boolean isWaiting, long timeoutNanos) {
+            while (isHeldBack(request)) {
+                pause();
+            }
+            checkNotLost();
+            return acquire(request, isWaiting, timeoutNanos);
+        }
+
+        /// False if the request would have to wait for anything.
+        public boolean takeNow(LockRequest request) {
+            checkNotLost();
+            return !isHeldBack(request) && acquire(request, false, 0);
+        }
+
+        private boolean acquire(LockRequest request, boolean isWaiting, long timeoutNanos) {
+            isWriting |= !request.isForReading();
+            boolean isGranted = table.acquire(owner, request, isWaiting, timeoutNanos);
+            // When the term is over, a holder leaves this table and keeps its lock at the next
+            // leader. The waiter that it wakes here has not got the lock.
+            checkNotLost();
+            return isGranted;
+        }
+
+        /// Whether the request would have to wait for a change of leader to be over.
+        private boolean isHeldBack(LockRequest request) {
+            return term.grace.getCount() > 0
+                    || (handOver != HandOver.NONE
+                            && !isWriting
+                            && !request.isForReading()
+                            && term.number != LockTable.EVERY_TERM);
+        }
+
+        private void pause() {
+            checkNotLost();
+            table.check(owner);
+            try {
+                if (term.grace.getCount() == 0) {
+                    LockSupport.parkNanos(TURN_NANOS);
+                } else {
+                    var _ = term.grace.await(TURN_NANOS, TimeUnit.NANOSECONDS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw LockTable.cancelled();
+            }
+        }
+
+        private void checkNotLost() {
+            if (isLost()) {
+                throw new LostException();
+            }
+        }
+
+        @Override
+        public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
+            checkNotLost();
+            var lease = former.lease();
+            // The status is read first: it may be forgotten between the two questions.
+            boolean wasKept =
+                    lease == null
+                            || (replica.status(lease) == null
+                                    && replica.remembersOutcomesSince(former.confirmed()));
+            isWriting = true;
+            return former.term() == term.previous && wasKept && table.reclaim(owner, locks);
+        }
+
+        @Override
+        public void reduce(Map<Key, Integer> kept) {
+            showCommits();
+            table.reduce(owner, kept);
+        }
+
+        /// The next holder of the locks must find here what another node has committed under them.
+        private void showCommits() {
+            if (isForeign && isWriting) {
+                replica.catchUp();
+            }
+        }
+
+        @Override
+        public long guard(long number, byte[] descriptor) {
+            if (descriptor.length == 0) {
+                beginCommit();
+            }
+            checkNotLost();
+            if (isForeign) {
+                guarded.add(new TxnId(0, number));
+                foreign.add(number);
+            }
+            if (descriptor.length > 0) {
+                renewals.renew(Key.copyOf(descriptor));
+            }
+            return term.number;
+        }
+
+        /// Counts itself before it looks, so that [#holdBack] cannot miss it.
+        private void beginCommit() {
+            while (true) {
+                if (isCommitting.compareAndSet(false, true)) {
+                    committing.incrementAndGet();
+                }
+                if (handOver != HandOver.SEALED) {
+                    return;
+                }
+                endCommit();
+                pause();
+            }
+        }
+
+        private void endCommit() {
+            if (isCommitting.compareAndSet(true, false)) {
+                committing.decrementAndGet();
+            }
+        }
+
+        @Override
+        public void commitUnder(TxnId id) {
+            checkNotLost();
+            if (isForeign) {
+                guarded.add(id);
+            }
+        }
+
+        /// How nodes of older builds give back single locks.
+        public void handOver(Key key, Owner heir) {
+            heir.isWriting = true;
+            table.handOver(owner, heir.owner, key);
+        }
+
+        @Override
+        public void detach() {
+            table.detach(owner);
+        }
+
+        @Override
+        public void cancel() {
+            table.setCancelled(owner, true);
+        }
+
+        @Override
+        public void resume() {
+            table.setCancelled(owner, false);
+        }
+
+        @Override
+        public void release() {
+            showCommits();
+            table.release(owner);
+            endCommit();
+            guarded.forEach(id -> foreign.remove(id.low()));
+        }
+
+        @Override
+        public @Nullable LockStatus awaited() {
+            return table.awaited(owner);
+        }
+
+        @Override
+        public boolean isLost() {
+            return term.number != LockTable.EVERY_TERM && replica.term() != term.number;
+        }
+    }
+}

@@ -1,0 +1,498 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.sql.txn.lock.LockOwner.LostException;
+import dev.mainstay.sql.txn.lock.LockRequest;
+import dev.mainstay.sql.txn.lock.LockStatus;
+import dev.mainstay.sql.txn.lock.LockTable;
+import dev.mainstay.sql.txn.lock.TableLockMode;
+import dev.mainstay.statemachine.command.TxnId;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The locks of one transaction, or the advisory locks of one session, whichever node leads.
+///
+/// When the leader changes, the locks are reclaimed from the next one. If that fails they are
+/// forfeited, and [#checkKept] throws from then on. See [LeaderLocks] for the leader's side.
+///
+/// The session's thread takes and gives back locks. Other threads cancel, show and reclaim them.
+/// `held` and `holder` change under `mutex` only, which is never held during a wait for a lock.
+final class OwnedLocks {
+    private static final byte[] NO_TABLE = {};
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final LocalLockOwners owners;
+    private final int session;
+    private final boolean isOnNode;
+    private final ReentrantLock mutex = new ReentrantLock();
+    private final AtomicBoolean isRecovering = new AtomicBoolean();
+
+    /// The set of modes for each key.
+    private final Map<Key, Integer> held = new ConcurrentHashMap<>();
+
+    /// What [#takeSoon] has asked for, and of which holder.
+    private final List<LockRequest> pending = new ArrayList<>(0);
+
+    private @Nullable LockOwner pendingAt;
+
+    /// For each lock that was taken since the first mark, the modes of its key before.
+    private final List<Undo> undo = new ArrayList<>(0);
+
+    private boolean isMarked;
+    private long timeoutNanos;
+
+    /// The number of a transaction that stores rows ahead of its commit, else 0.
+    private long announced;
+
+    /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
+    private volatile @Nullable LockOwner holder;
+
+    private volatile Loss loss = Loss.NONE;
+    private volatile boolean isCancelled;
+
+    private record Undo(Key key, int modes) {}
+
+    /// Which locks were forfeited.
+    private enum Loss {
+        NONE,
+        /// Only ACCESS SHARE. A snapshot stays right without it, so the owner may go on reading.
+        READ_LOCKS,
+        OTHERS
+    }
+
+    /// @param session its process id; 0 for work of the node itself
+    /// @param isOnNode see [LeaderLocks#openOnNode]
+    OwnedLocks(LocalLockOwners owners, int session, boolean isOnNode) {
+        this.owners = owners;
+        this.session = session;
+        this.isOnNode = isOnNode;
+    }
+
+    void setTimeout(long nanos) {
+        timeoutNanos = nanos;
+    }
+
+    /// An earlier cancellation is over: this statement may wait again.
+    void beginStatement() {
+        if (isCancelled) {
+            isCancelled = false;
+            var present = holder;
+            if (present != null) {
+                present.resume();
+            }
+        }
+    }
+
+    void cancel() {
+        isCancelled = true;
+        var present = holder;
+        if (present != null) {
+            present.cancel();
+        }
+    }
+
+    /// How many keys are locked.
+    int size() {
+        return held.size();
+    }
+
+    int modes(Key key) {
+        return held.getOrDefault(key, 0);
+    }
+
+    boolean holds(LockRequest request) {
+        return request.isIncludedIn(modes(request.key()));
+    }
+
+    /// False only with [Wait#NEVER].
+    boolean take(LockRequest request, Wait wait) {
+        return holds(request) || ask(request, wait);
+    }
+
+    /// Takes a lock even if a stronger one includes it.
+    boolean ask(LockRequest request, Wait wait) {
+        return atLeader(present -> {
+            checkKept(!request.isForReading());
+            boolean isTaken = present.take(request, wait == Wait.BLOCK, timeoutNanos);
+            if (isTaken) {
+                record(present, List.of(request));
+            }
+            return isTaken;
+        });
+    }
+
+    /// A grant of a leader that is lost by now does not count: a reclaim may have missed it.
+    private void record(LockOwner granter, List<LockRequest> requests) {
+        mutex.lock();
+        try {
+            if (!granter.equals(holder) || granter.isLost()) {
+                throw new LostException();
+            }
+            for (var request : requests) {
+                int before = modes(request.key());
+                if (isMarked) {
+                    undo.add(new Undo(request.key(), before));
+                }
+                held.put(request.key(), before | request.bit());
+            }
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// See [LockOwner#takeSoon].
+    boolean takeSoon(LockRequest request) {
+        var present = pending.isEmpty() ? holder : pendingAt;
+        if (present == null || holds(request) || !present.takeSoon(request, timeoutNanos)) {
+            return false;
+        }
+        pendingAt = present;
+        pending.add(request);
+        return true;
+    }
+
+    /// See [LockOwner#awaitTaken].
+    void awaitTaken(boolean isWanted) {
+        var granter = pendingAt;
+        if (granter == null) {
+            return;
+        }
+        var requests = List.copyOf(pending);
+        pendingAt = null;
+        pending.clear();
+        boolean isGranted = false;
+        try {
+            granter.awaitTaken(isWanted);
+            if (isWanted) {
+                record(granter, requests);
+                isGranted = true;
+            }
+        } catch (LostException _) {
+            if (isWanted) {
+                requests.forEach(request -> take(request, Wait.BLOCK));
+                isGranted = true;
+            }
+        } finally {
+            if (!isGranted) {
+                granter.awaitTaken(false);
+                var kept = new HashMap<Key, Integer>();
+                requests.forEach(request -> kept.put(request.key(), modes(request.key())));
+                reduce(kept);
+            }
+        }
+    }
+
+    int mark() {
+        isMarked = true;
+        return undo.size();
+    }
+
+    /// Gives back all locks that were taken since the mark.
+    void rollbackTo(int mark) {
+        var kept = new HashMap<Key, Integer>();
+        while (undo.size() > mark) {
+            var last = undo.removeLast();
+            kept.put(last.key, last.modes);
+        }
+        reduce(kept);
+    }
+
+    /// Keeps only these modes of these keys. Never fails.
+    void reduce(Map<Key, Integer> kept) {
+        mutex.lock();
+        try {
+            kept.forEach((key, modes) ->
+                    held.computeIfPresent(
+                            key, (_, now) -> (now & modes) == 0 ? null : now & modes));
+            var present = holder;
+            if (present != null && !kept.isEmpty()) {
+                present.reduce(kept);
+            }
+        } catch (LostException _) {
+            // The next leader only hears of what is still held.
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// Runs `taking`, and gives back the modes of the key that it has added.
+    void passThrough(Key key, Runnable taking) {
+        int before = modes(key);
+        taking.run();
+        if (modes(key) != before) {
+            reduce(Map.of(key, before));
+        }
+    }
+
+    /// Whether locks were forfeited.
+    boolean hasLost() {
+        return loss != Loss.NONE;
+    }
+
+    /// Throws 40001 if locks were forfeited.
+    ///
+    /// @param isWriting else the loss of read locks does not matter
+    void checkKept(boolean isWriting) {
+        if (loss == Loss.OTHERS || (loss == Loss.READ_LOCKS && isWriting)) {
+            throw lost();
+        }
+    }
+
+    static SqlException lost() {
+        return new SqlException(
+                        SqlState.T_R_SERIALIZATION_FAILURE,
+                        "could not serialize access because the transaction has lost its locks")
+                .withDetail(
+                        "The leader has changed or was out of reach, and another session may have"
+                                + " had one of the locks meanwhile.")
+                .withHint("The transaction might succeed if retried.");
+    }
+
+    /// Before a commit: makes sure that the transaction and its session hold all their locks under
+    /// one leader, which will annul the commit before it takes them away. Answers the term that the
+    /// commit must name; 0 if there are no locks.
+    ///
+    /// @param advisory the session's locks
+    /// @param commit the id of the commit, which is not always `number`
+    long fence(OwnedLocks advisory, long number, TxnId commit) {
+        if (holder == null && advisory.holder == null) {
+            return 0;
+        }
+        return atLeader(present -> {
+            var other = advisory.holder == null ? present : advisory.current();
+            checkKept(true);
+            advisory.checkKept(true);
+            if (commit.high() != 0) {
+                present.commitUnder(commit);
+            }
+            long term = present.guard(number, NO_TABLE);
+            if (term != other.tenure().term() || other.isLost() || present.isLost()) {
+                throw new LostException();
+            }
+            return term;
+        });
+    }
+
+    /// For a commit that writes nothing: 40001 if a lock other than a read lock is lost.
+    void checkAtEnd() {
+        var present = holder;
+        if (present != null && present.isLost() && !holdsOnlyReadLocks()) {
+            var _ = atLeader(LockOwner::tenure);
+        }
+        checkKept(false);
+    }
+
+    private boolean holdsOnlyReadLocks() {
+        return held.entrySet().stream()
+                .allMatch(lock ->
+                        lock.getKey().bytes()[0] == LockRequest.TABLE
+                                && lock.getValue() == 1 << TableLockMode.ACCESS_SHARE);
+    }
+
+    /// Tells the leader that a transaction stores rows ahead, so that it does not delete them as
+    /// left over. Each later leader is told too.
+    void announce(long number) {
+        var _ =
+                atLeader(present -> {
+                    present.guard(number, NO_TABLE);
+                    record(present, List.of());
+                    announced = number;
+                    return true;
+                });
+    }
+
+    /// See [DescriptorRenewals].
+    void renew(long number, byte[] descriptor) {
+        var _ = atLeader(present -> present.guard(number, descriptor));
+    }
+
+    /// Runs `work` until a leader has answered it. Ends with 57P03 if none does for long.
+    private <T> T atLeader(Function<LockOwner, T> work) {
+        long began = 0;
+        while (true) {
+            long tried = System.nanoTime();
+            try {
+                return work.apply(current());
+            } catch (LostException _) {
+                // A long wait for a lock does not count as time without a leader.
+                long now = System.nanoTime();
+                began = began == 0 || now - tried > PATIENCE_NANOS / 2 ? now : began;
+                pause(now - began);
+            }
+        }
+    }
+
+    private void pause(long waitedNanos) {
+        if (isCancelled) {
+            throw LockTable.cancelled();
+        }
+        if (waitedNanos > PATIENCE_NANOS) {
+            throw new SqlException(
+                            SqlState.CANNOT_CONNECT_NOW,
+                            "the database system has no leader that can be reached")
+                    .withDetail("This node cannot ask the leader for locks.");
+        }
+        LockSupport.parkNanos(RETRY_NANOS + Math.min(waitedNanos / 16, 10 * RETRY_NANOS));
+    }
+
+    private LockOwner current() {
+        var present = holder;
+        while (present == null || present.isLost()) {
+            moveFrom(present);
+            present = holder;
+            if (present != null && present.isLost()) {
+                throw new LostException();
+            }
+        }
+        return present;
+    }
+
+    /// Replaces a lost holder by one at the present leader, unless another thread was faster.
+    private void moveFrom(@Nullable LockOwner former) {
+        var next = owners.open(session, isOnNode);
+        mutex.lock();
+        try {
+            if (Objects.equals(former, holder)) {
+                if (former == null) {
+                    owners.add(this);
+                } else {
+                    reclaim(former, next);
+                }
+                holder = next;
+                if (isCancelled) {
+                    next.cancel();
+                }
+            }
+        } finally {
+            boolean isUsed = next.equals(holder);
+            mutex.unlock();
+            var unused = isUsed ? former : next;
+            if (unused != null) {
+                unused.release();
+            }
+        }
+    }
+
+    private void reclaim(LockOwner former, LockOwner next) {
+        if (!held.isEmpty() && !next.reclaim(former.tenure(), held)) {
+            var nothing = new HashMap<Key, Integer>();
+            held.keySet().forEach(key -> nothing.put(key, 0));
+            next.reduce(nothing);
+            loss = loss != Loss.OTHERS && holdsOnlyReadLocks() ? Loss.READ_LOCKS : Loss.OTHERS;
+            held.clear();
+        }
+        if (announced != 0) {
+            next.guard(announced, NO_TABLE);
+        }
+    }
+
+    /// Whether the locks are lost and the caller shall run [#recoverInBackground]. Any thread.
+    boolean beginRecovery() {
+        var present = holder;
+        return present != null && present.isLost() && isRecovering.compareAndSet(false, true);
+    }
+
+    void recoverInBackground() {
+        try {
+            recover();
+        } finally {
+            isRecovering.set(false);
+        }
+    }
+
+    /// Tries once to reclaim the locks, if they are lost. Any thread.
+    void recover() {
+        var present = holder;
+        try {
+            if (present != null && present.isLost()) {
+                moveFrom(present);
+            }
+        } catch (LostException | SqlException _) {
+            // No leader answers yet, and the next try follows soon.
+        }
+    }
+
+    /// Adds the table and advisory locks, and the lock that is waited for. Any thread.
+    void show(List<LockStatus> shown) {
+        int pid = session;
+        if (pid != 0) {
+            held.forEach((key, modes) -> {
+                if (!LockRequest.isRow(key)) {
+                    LockStatus.addHeld(shown, pid, key, modes);
+                }
+            });
+            var awaited = awaited();
+            if (awaited != null) {
+                shown.add(awaited);
+            }
+        }
+    }
+
+    /// Any thread.
+    @Nullable LockStatus awaited() {
+        var present = holder;
+        return present == null ? null : present.awaited();
+    }
+
+    /// Ends this owner, but leaves the locks to the caller, who releases them when a commit is
+    /// decided. They are not reclaimed, since that commit is void under another leader.
+    @Nullable LockOwner detach() {
+        var present = leave();
+        if (present != null) {
+            present.detach();
+        }
+        return present;
+    }
+
+    /// Takes back what [#detach] gave.
+    void takeBack(LockOwner detached) {
+        holder = detached;
+        owners.add(this);
+    }
+
+    private @Nullable LockOwner leave() {
+        if (holder == null) {
+            return null;
+        }
+        mutex.lock();
+        try {
+            var present = holder;
+            holder = null;
+            owners.remove(this);
+            return present;
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /// Gives back everything. The owner may be used again, as a new one.
+    void release() {
+        var granter = pendingAt;
+        if (granter != null) {
+            granter.awaitTaken(false);
+            pendingAt = null;
+            pending.clear();
+        }
+        var present = leave();
+        if (present != null) {
+            present.release();
+        }
+        held.clear();
+        loss = Loss.NONE;
+    }
+}

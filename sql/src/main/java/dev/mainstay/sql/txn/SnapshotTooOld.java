@@ -1,0 +1,20 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+
+/// What a query hears whose state was kept for as long as it may be.
+public final class SnapshotTooOld {
+
+    public static final String MESSAGE = "snapshot too old";
+
+    private SnapshotTooOld() {}
+
+    public static SqlException error() {
+        return new SqlException(SqlState.SNAPSHOT_TOO_OLD, MESSAGE)
+                .withDetail(
+                        "The transaction has kept its state beyond ha.max_snapshot_age or"
+                                + " ha.snapshot_space_limit.")
+                .withHint("With both at 0 it is kept for ever.");
+    }
+}

@@ -1,0 +1,163 @@
+package dev.mainstay.sql.txn;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.ReplicatedStore.Answer;
+import dev.mainstay.sql.txn.ReplicatedStore.Effects;
+import dev.mainstay.sql.txn.lock.LockOwner;
+import dev.mainstay.statemachine.command.TxnId;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The commit of one transaction, under the protection of its locks. The session's thread.
+final class TransactionCommit {
+    /// So many leaders may come and go during one commit.
+    private static final int TERMS_MAX = 5;
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final ReplicatedStore replica;
+    private final LocalTransactionIds numbers;
+    private final IdempotentAttempts attempts;
+    private final StoreTransaction transaction;
+    private @Nullable IdempotentAttempt attempt;
+
+    /// @param attempt null unless the client has given the transaction an idempotency key
+    TransactionCommit(
+            ReplicatedStore replica,
+            LocalTransactionIds numbers,
+            IdempotentAttempts attempts,
+            StoreTransaction transaction,
+            @Nullable IdempotentAttempt attempt) {
+        this.replica = replica;
+        this.numbers = numbers;
+        this.attempts = attempts;
+        this.transaction = transaction;
+        this.attempt = attempt;
+    }
+
+    /// Ends the transaction, whatever comes of it.
+    ///
+    /// @param log proposes the effects and waits for the verdict
+    void run(
+            Function<Effects, Answer>
+                    log) { // A statement that was cancelled within a savepoint must not fail the
+        // commit.
+        transaction.locks.beginStatement();
+        try {
+            var effects = transaction.effects();
+            if (effects != null || attempt != null) {
+                // The log shall know of a key also if its transaction found nothing to change.
+                propose(effects == null ? new Effects(0, List.of(), List.of()) : effects, log);
+            } else {
+                transaction.locks.checkAtEnd();
+                transaction.session.checkKept();
+            }
+            if (effects == null || attempt != null) {
+                // The log does not know the transaction by its number.
+                numbers.end(transaction.number.known(), TransactionStatus.COMMITTED);
+            }
+        } catch (SqlException e) {
+            throw failed(e);
+        } finally {
+            transaction.end();
+            numbers.end(transaction.number.known());
+        }
+    }
+
+    private TxnId id() {
+        return attempt == null ? new TxnId(0, transaction.number.get()) : attempt.id();
+    }
+
+    private void propose(Effects effects, Function<Effects, Answer> log) {
+        if (transaction.recency().isLocal()) {
+            replica.replay().checkIsNewest();
+        }
+        for (int i = 1; ; i++) {
+            var id = id();
+            long term =
+                    transaction.locks.fence(
+                            transaction.session.inCluster, transaction.number.get(), id);
+            switch (log.apply(effects.under(id, term))) {
+                case COMMITTED -> {
+                    return;
+                }
+                case CONFLICT -> throw conflict();
+                case WRONG_TERM -> {
+                    if (i == TERMS_MAX || !takeNextId()) {
+                        throw OwnedLocks.lost();
+                    }
+                }
+            }
+        }
+    }
+
+    /// The log has refused the commit because another node leads. If the locks can be reclaimed it
+    /// may be proposed again, but the log remembers the refusal under the id.
+    private boolean takeNextId() {
+        if (attempt == null) {
+            long refused = transaction.number.known();
+            boolean hasNew = transaction.number.discard();
+            numbers.end(refused);
+            return hasNew;
+        }
+        attempt = attempts.next(attempt.key());
+        return !attempt.isCommitted();
+    }
+
+    private SqlException conflict() {
+        return transaction.isolation() == Transaction.Isolation.SERIALIZABLE
+                ? ReadSet.readsChanged()
+                : ReadSet.broken("update");
+    }
+
+    private SqlException failed(SqlException error) {
+        boolean isUnknown = error.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN;
+        numbers.end(
+                transaction.number.known(),
+                isUnknown ? TransactionStatus.IN_PROGRESS : TransactionStatus.ABORTED);
+        if (!isUnknown) {
+            return error;
+        }
+        keepLocksUntilDecided();
+        return attempt == null
+                ? error
+                : error.withHint(
+                        "SELECT ha.outcome('%s') tells."
+                                .formatted(attempt.key().replace("'", "''")));
+    }
+
+    /// The commit may still be applied, so nobody else may have its locks yet.
+    private void keepLocksUntilDecided() {
+        var holder = transaction.locks.detach();
+        if (holder == null) {
+            return;
+        }
+        var id = id();
+        var decided = transaction.session.beginCommit();
+        Thread.ofVirtual()
+                .name("sql-undecided")
+                .start(() -> {
+                    try {
+                        annul(id, holder);
+                    } finally {
+                        holder.release();
+                        decided.complete(true);
+                    }
+                });
+    }
+
+    private void annul(TxnId id, LockOwner holder) {
+        while (!holder.isLost()) {
+            try {
+                replica.annul(id);
+                return;
+            } catch (SqlException _) {
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.mainstay.sql.txn.lock;
+
+import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
+import dev.mainstay.sql.txn.lock.LockTable.Owner;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Looks for a cycle of waiting sessions through one request, as PostgreSQL's `deadlock.c` does.
+///
+/// A request waits for the holders of conflicting modes (a hard edge) and for conflicting requests
+/// before it in the queue (a soft edge). A cycle with a soft edge ends when the later request goes
+/// first. The lock table's monitor is held.
+final class DeadlockDetector {
+    /// A cycle exists.
+    ///
+    /// @param soft its last soft edge; null if all are hard
+    record Cycle(@Nullable SoftEdge soft) {}
+
+    record SoftEdge(Waiter later, Waiter earlier) {}
+
+    private record Step(Waiter waiter, @Nullable SoftEdge soft) {}
+
+    private final Waiter start;
+    private final Function<Owner, @Nullable Waiter> waitOf;
+    private final Set<Waiter> seen = new HashSet<>();
+    private final ArrayDeque<Step> open = new ArrayDeque<>();
+
+    private DeadlockDetector(Waiter start, Function<Owner, @Nullable Waiter> waitOf) {
+        this.start = start;
+        this.waitOf = waitOf;
+    }
+
+    /// Prefers a cycle of hard edges, which no order of the queues can end. Null if there is none.
+    ///
+    /// @param waitOf what the session of an owner waits for
+    static @Nullable Cycle find(Waiter start, Function<Owner, @Nullable Waiter> waitOf) {
+        var hard = new DeadlockDetector(start, waitOf).search(false);
+        return hard != null ? hard : new DeadlockDetector(start, waitOf).search(true);
+    }
+
+    private @Nullable Cycle search(boolean followsSoft) {
+        open.add(new Step(start, null));
+        while (!open.isEmpty()) {
+            var step = open.remove();
+            for (var holder : step.waiter.holdersInTheWay()) {
+                if (isBack(waitOf.apply(holder), step.soft)) {
+                    return new Cycle(step.soft);
+                }
+            }
+            if (followsSoft && !step.waiter.request.isRow()) {
+                for (var earlier : step.waiter.waitersInTheWay()) {
+                    var soft = new SoftEdge(step.waiter, earlier);
+                    if (isBack(earlier, soft)) {
+                        return new Cycle(soft);
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private boolean isBack(@Nullable Waiter next, @Nullable SoftEdge soft) {
+        if (next != null && seen.add(next)) {
+            open.add(new Step(next, soft));
+        }
+        return start.equals(next);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.mainstay.sql.txn.lock;
+
+import dev.mainstay.sql.txn.lock.LockTable.Owner;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.Condition;
+
+/// The holders of one key and the requests that wait for it, in order. Guarded by the monitor of
+/// its [LockTable].
+final class LockQueue {
+    final Key key;
+
+    /// The set of modes that each owner holds.
+    final Map<Owner, Integer> holders = new HashMap<>(2);
+
+    final List<Waiter> waiters = new ArrayList<>(0);
+
+    /// All modes that are held, and perhaps some that no longer are. It spares a walk over the many
+    /// holders of a busy table.
+    private int granted;
+
+    /// A request that is not granted yet.
+    static final class Waiter {
+        final Owner owner;
+        final LockRequest request;
+        final LockQueue queue;
+        final Condition wakeUp;
+        final long sinceMillis = System.currentTimeMillis();
+        boolean isGranted;
+
+        Waiter(Owner owner, LockRequest request, LockQueue queue, Condition wakeUp) {
+            this.owner = owner;
+            this.request = request;
+            this.queue = queue;
+            this.wakeUp = wakeUp;
+        }
+
+        /// The owners that hold a conflicting mode.
+        List<Owner> holdersInTheWay() {
+            var found = new ArrayList<Owner>();
+            queue.holders.forEach((other, modes) -> {
+                if ((modes & request.conflicts()) != 0 && !other.equals(owner)) {
+                    found.add(other);
+                }
+            });
+            return found;
+        }
+
+        /// The conflicting requests that come first in the queue.
+        List<Waiter> waitersInTheWay() {
+            return queue.waiters.subList(0, queue.waiters.indexOf(this)).stream()
+                    .filter(other -> (request.conflicts() & other.request.bit()) != 0)
+                    .toList();
+        }
+    }
+
+    LockQueue(Key key) {
+        this.key = key;
+    }
+
+    void add(Owner owner, int modes) {
+        holders.merge(owner, modes, (a, b) -> a | b);
+        granted |= modes;
+    }
+
+    /// Whether no other owner holds any of the modes `conflicts`.
+    boolean isFree(Owner owner, int conflicts) {
+        if ((granted & conflicts) == 0) {
+            return true;
+        }
+        int all = 0;
+        for (var holder : holders.entrySet()) {
+            if ((holder.getValue() & conflicts) != 0 && !holder.getKey().equals(owner)) {
+                return false;
+            }
+            all |= holder.getValue();
+        }
+        granted = all;
+        return true;
+    }
+
+    /// Where a new request of this owner stands, as in PostgreSQL: before the first request that
+    /// waits for the owner anyway, else last.
+    int positionFor(Owner owner) {
+        int held = waiters.isEmpty() ? 0 : holders.getOrDefault(owner, 0);
+        if (held != 0 && LockRequest.isRow(key)) {
+            return 0;
+        }
+        for (int i = 0; held != 0 && i < waiters.size(); i++) {
+            if ((waiters.get(i).request.conflicts() & held) != 0) {
+                return i;
+            }
+        }
+        return waiters.size();
+    }
+
+    /// Whether one of the first `count` requests wants any of the modes `conflicts`.
+    boolean isWanted(int count, int conflicts) {
+        for (int i = 0; i < count; i++) {
+            if ((waiters.get(i).request.bit() & conflicts) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,28 @@
+package dev.mainstay.sql.txn.lock;
+
+import dev.mainstay.statemachine.mvcc.Key;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// A lock that is held or waited for, as `pg_locks` shows it.
+///
+/// @param session the process id of its owner
+/// @param sinceMillis since when it is waited for, after 1970; 0 once it is held
+public record LockStatus(int session, LockRequest request, long sinceMillis) {
+    /// Adds a held lock for each of `modes`.
+    public static void addHeld(List<LockStatus> shown, int session, Key key, int modes) {
+        for (int rest = modes; rest != 0; rest &= rest - 1) {
+            var request = new LockRequest(key, Integer.numberOfTrailingZeros(rest));
+            shown.add(new LockStatus(session, request, 0));
+        }
+    }
+
+    /// The oid of the table; 0 for other locks.
+    public int relation() {
+        return request.isTable() ? ByteBuffer.wrap(request.key().bytes()).getInt(1) : 0;
+    }
+
+    public boolean isAdvisory() {
+        return request.key().bytes()[0] == LockRequest.ADVISORY;
+    }
+}

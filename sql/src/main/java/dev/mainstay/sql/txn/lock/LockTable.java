@@ -1,0 +1,380 @@
+package dev.mainstay.sql.txn.lock;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import dev.mainstay.sql.txn.lock.LockQueue.Waiter;
+import dev.mainstay.statemachine.mvcc.Key;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The row, table and advisory locks that one node grants, in memory. Requests queue as in
+/// PostgreSQL, and the request that closes a cycle fails with 40P01.
+///
+/// Any thread. All fields, and those of owners and queues, are guarded by `monitor`.
+public final class LockTable {
+    /// The term of owners whose locks are among the sessions of this node, whoever leads.
+    public static final long EVERY_TERM = 0;
+
+    /// So many requests are moved forward in their queues before a cycle counts as a deadlock.
+    private static final int REORDERINGS_MAX = 64;
+
+    /// Beyond this number of keys the history of a term is given up.
+    private static final int HISTORY_MAX = 100_000;
+
+    private final ReentrantLock monitor = new ReentrantLock();
+    private final Map<Key, LockQueue> queues = new HashMap<>();
+
+    /// By process id. A session has several owners, and waits in one at a time.
+    private final Map<Integer, Waiter> waitingSessions = new HashMap<>();
+
+    /// All modes of all keys that were granted since the term began; null once that is not kept.
+    private @Nullable Map<Key, Integer> history;
+
+    /// A transaction, or the advisory locks of a session.
+    public static final class Owner {
+        private final long term;
+        private final Set<LockQueue> held = new HashSet<>();
+        private int session;
+        private @Nullable Waiter waiting;
+        private boolean isCancelled;
+        private boolean isReleased;
+
+        /// @param session its process id; 0 for work of the node itself
+        public Owner(long term, int session) {
+            this.term = term;
+            this.session = session;
+        }
+    }
+
+    /// False if the lock is not free and `isWaiting` is not set.
+    ///
+    /// @param timeoutNanos 0 is none
+    public boolean acquire(Owner owner, LockRequest request, boolean isWaiting, long timeoutNanos) {
+        monitor.lock();
+        try {
+            checkOpen(owner);
+            var queue = queues.computeIfAbsent(request.key(), LockQueue::new);
+            // As in PostgreSQL, a request that may not wait passes no waiter to get a new mode.
+            boolean mayPass =
+                    isWaiting || (queue.holders.getOrDefault(owner, 0) & request.bit()) != 0;
+            int position = mayPass ? queue.positionFor(owner) : queue.waiters.size();
+            // As in PostgreSQL, a row lock that no holder is in the way of does not queue.
+            boolean isNext = request.isRow() || !queue.isWanted(position, request.conflicts());
+            if (isNext && queue.isFree(owner, request.conflicts())) {
+                grant(queue, owner, request);
+                return true;
+            }
+            if (isWaiting) {
+                var waiter = new Waiter(owner, request, queue, monitor.newCondition());
+                queue.waiters.add(position, waiter);
+                await(waiter, timeoutNanos);
+            }
+            return isWaiting;
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private static void checkOpen(Owner owner) {
+        if (owner.isReleased) {
+            throw new LockOwner.LostException();
+        }
+    }
+
+    private void grant(LockQueue queue, Owner owner, LockRequest request) {
+        owner.held.add(queue);
+        queue.add(owner, request.bit());
+        if (history != null) {
+            history.merge(queue.key, request.bit(), (a, b) -> a | b);
+            history = history.size() > HISTORY_MAX ? null : history;
+        }
+    }
+
+    private void await(Waiter waiter, long timeoutNanos) {
+        var owner = waiter.owner;
+        try {
+            owner.waiting = waiter;
+            if (owner.session != 0) {
+                waitingSessions.put(owner.session, waiter);
+            }
+            checkDeadlock(waiter);
+            long left = timeoutNanos == 0 ? Long.MAX_VALUE : timeoutNanos;
+            while (!waiter.isGranted) {
+                checkOpen(owner);
+                if (owner.isCancelled) {
+                    throw cancelled();
+                }
+                if (left <= 0) {
+                    throw timedOut();
+                }
+                left = waiter.wakeUp.awaitNanos(left);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw cancelled();
+        } finally {
+            if (!waiter.isGranted) {
+                leaveQueue(waiter);
+            }
+        }
+    }
+
+    private void leaveQueue(Waiter waiter) {
+        endWait(waiter);
+        if (waiter.queue.waiters.remove(waiter)) {
+            wake(waiter.queue);
+        }
+    }
+
+    private void endWait(Waiter waiter) {
+        waiter.owner.waiting = null;
+        waitingSessions.remove(waiter.owner.session, waiter);
+        waiter.wakeUp.signal();
+    }
+
+    private void checkDeadlock(Waiter waiter) {
+        for (int i = 0; !waiter.isGranted; i++) {
+            var cycle = DeadlockDetector.find(waiter, this::waitOf);
+            if (cycle == null) {
+                return;
+            }
+            var soft = cycle.soft();
+            if (soft == null || i == REORDERINGS_MAX) {
+                throw new SqlException(SqlState.T_R_DEADLOCK_DETECTED, "deadlock detected")
+                        .withHint("See server log for query details.");
+            }
+            var queue = soft.later().queue;
+            queue.waiters.remove(soft.later());
+            queue.waiters.add(queue.waiters.indexOf(soft.earlier()), soft.later());
+            wake(queue);
+        }
+    }
+
+    private @Nullable Waiter waitOf(Owner owner) {
+        return owner.waiting != null ? owner.waiting : waitingSessions.get(owner.session);
+    }
+
+    public static SqlException cancelled() {
+        return new SqlException(SqlState.QUERY_CANCELED, "canceling statement due to user request");
+    }
+
+    private static SqlException timedOut() {
+        return new SqlException(
+                SqlState.LOCK_NOT_AVAILABLE, "canceling statement due to lock timeout");
+    }
+
+    private void wake(LockQueue queue) {
+        int blocked = 0;
+        for (var waiters = queue.waiters.iterator(); waiters.hasNext(); ) {
+            var waiter = waiters.next();
+            int conflicts = waiter.request.conflicts();
+            if ((blocked & conflicts) == 0 && queue.isFree(waiter.owner, conflicts)) {
+                waiters.remove();
+                grant(queue, waiter.owner, waiter.request);
+                waiter.isGranted = true;
+                // The wait ends at once, not when its thread goes on: others look for cycles.
+                endWait(waiter);
+            } else if (!waiter.request.isRow()) {
+                blocked |= waiter.request.bit();
+            }
+        }
+        if (queue.holders.isEmpty() && queue.waiters.isEmpty()) {
+            queues.remove(queue.key, queue);
+        }
+    }
+
+    /// Gives back all that `owner` holds, and ends its wait. It can take nothing afterwards.
+    public void release(Owner owner) {
+        monitor.lock();
+        try {
+            owner.isReleased = true;
+            if (owner.waiting != null) {
+                leaveQueue(owner.waiting);
+            }
+            for (var queue : owner.held) {
+                queue.holders.remove(owner);
+                wake(queue);
+            }
+            owner.held.clear();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /// The owner keeps only these modes of these keys.
+    public void reduce(Owner owner, Map<Key, Integer> kept) {
+        change(() ->
+                kept.forEach((key, modes) -> {
+                    var queue = queues.get(key);
+                    if (queue != null && queue.holders.containsKey(owner)) {
+                        if (queue.holders.merge(owner, modes, (a, b) -> a & b) == 0) {
+                            queue.holders.remove(owner);
+                            owner.held.remove(queue);
+                        }
+                        wake(queue);
+                    }
+                }));
+    }
+
+    /// Another owner gets what this one holds of a key. Nobody can come between.
+    public void handOver(Owner from, Owner to, Key key) {
+        change(() -> {
+            var queue = queues.get(key);
+            var modes = queue == null ? null : queue.holders.remove(from);
+            if (queue != null && modes != null) {
+                from.held.remove(queue);
+                to.held.add(queue);
+                queue.add(to, modes);
+            }
+        });
+    }
+
+    /// The node leads in a new term: owners of earlier terms lose their locks, and the history
+    /// begins.
+    public void beginTerm(long term) {
+        change(() -> {
+            var stale = new HashSet<Owner>();
+            for (var queue : queues.values()) {
+                stale.addAll(queue.holders.keySet());
+                queue.waiters.forEach(waiter -> stale.add(waiter.owner));
+            }
+            stale.removeIf(owner -> owner.term >= term || owner.term == EVERY_TERM);
+            stale.forEach(this::release);
+            history = new HashMap<>();
+        });
+    }
+
+    public void forgetHistory() {
+        change(() -> history = null);
+    }
+
+    /// Gives an owner locks that it held under the previous leader, if no conflicting lock was
+    /// granted in this term. After false, release the owner.
+    public boolean reclaim(Owner owner, Map<Key, Integer> locks) {
+        return read(() -> {
+            checkOpen(owner);
+            for (var lock : locks.entrySet()) {
+                int conflicts = LockRequest.conflicts(lock.getKey(), lock.getValue());
+                if (history == null || (history.getOrDefault(lock.getKey(), 0) & conflicts) != 0) {
+                    return false;
+                }
+                var queue = queues.computeIfAbsent(lock.getKey(), LockQueue::new);
+                if (!queue.isFree(owner, conflicts)) {
+                    return false;
+                }
+                owner.held.add(queue);
+                queue.add(owner, lock.getValue());
+            }
+            return true;
+        });
+    }
+
+    public void detach(Owner owner) {
+        change(() -> owner.session = 0);
+    }
+
+    /// While an owner is cancelled its waits end with 57014.
+    public void setCancelled(Owner owner, boolean isCancelled) {
+        change(() -> {
+            owner.isCancelled = isCancelled;
+            if (owner.waiting != null) {
+                owner.waiting.wakeUp.signal();
+            }
+        });
+    }
+
+    /// Throws if the owner was cancelled or released.
+    public void check(Owner owner) {
+        change(() -> {
+            checkOpen(owner);
+            if (owner.isCancelled) {
+                throw cancelled();
+            }
+        });
+    }
+
+    /// How many row locks are held.
+    public int rowLocks() {
+        return read(() ->
+                queues.values().stream()
+                        .filter(queue -> LockRequest.isRow(queue.key))
+                        .mapToInt(queue -> queue.holders.size())
+                        .sum());
+    }
+
+    public @Nullable LockStatus awaited(Owner owner) {
+        monitor.lock();
+        try {
+            return owner.waiting == null ? null : shown(owner.waiting);
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private static LockStatus shown(Waiter waiter) {
+        return new LockStatus(waiter.owner.session, waiter.request, waiter.sinceMillis);
+    }
+
+    /// The table and advisory locks of some sessions, and all that those sessions wait for.
+    public List<LockStatus> show(IntPredicate sessions) {
+        return read(() -> {
+            var shown = new ArrayList<LockStatus>();
+            for (var queue : queues.values()) {
+                if (!LockRequest.isRow(queue.key)) {
+                    queue.holders.forEach((owner, modes) ->
+                            LockStatus.addHeld(shown, owner.session, queue.key, modes));
+                }
+                queue.waiters.forEach(waiter -> shown.add(shown(waiter)));
+            }
+            shown.removeIf(lock -> lock.session() == 0 || !sessions.test(lock.session()));
+            return shown;
+        });
+    }
+
+    /// The sessions that hold what a session waits for, or stand before it in the queue.
+    public List<Integer> blockers(int session) {
+        return read(() -> {
+            var found = new LinkedHashSet<Integer>();
+            var waiter = waitingSessions.get(session);
+            if (waiter != null) {
+                waiter.holdersInTheWay().forEach(owner -> found.add(owner.session));
+                waiter.waitersInTheWay().forEach(other -> found.add(other.owner.session));
+            }
+            found.remove(0);
+            return List.copyOf(found);
+        });
+    }
+
+    private <T> T read(Supplier<T> work) {
+        monitor.lock();
+        try {
+            return work.get();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    private void change(Runnable work) {
+        monitor.lock();
+        try {
+            work.run();
+        } finally {
+            monitor.unlock();
+        }
+    }
+
+    /// For waits that are measured in milliseconds elsewhere.
+    public static long nanos(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+}

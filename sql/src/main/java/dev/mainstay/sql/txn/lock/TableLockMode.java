@@ -1,0 +1,15 @@
+package dev.mainstay.sql.txn.lock;
+
+/// The modes of table locks, by PostgreSQL's numbers, which the parser gives too.
+public final class TableLockMode {
+    public static final int ACCESS_SHARE = 1;
+    public static final int ROW_SHARE = 2;
+    public static final int ROW_EXCLUSIVE = 3;
+    public static final int SHARE_UPDATE_EXCLUSIVE = 4;
+    public static final int SHARE = 5;
+    public static final int SHARE_ROW_EXCLUSIVE = 6;
+    public static final int EXCLUSIVE = 7;
+    public static final int ACCESS_EXCLUSIVE = 8;
+
+    private TableLockMode() {}
+}

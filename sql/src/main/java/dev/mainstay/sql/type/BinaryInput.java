@@ -1,0 +1,121 @@
+package dev.mainstay.sql.type;
+
+import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// The wire's binary forms, read with the checks that PostgreSQL makes.
+public final class BinaryInput {
+
+    private BinaryInput() {}
+
+    /// A buffer over exactly `size` bytes.
+    public static ByteBuffer fixed(byte[] binary, int size) {
+        if (binary.length != size) {
+            throw binary.length < size ? tooShort() : malformed();
+        }
+        return ByteBuffer.wrap(binary);
+    }
+
+    public static SqlException tooShort() {
+        return new SqlException(SqlState.PROTOCOL_VIOLATION, "insufficient data left in message");
+    }
+
+    public static SqlException malformed() {
+        return new SqlException(
+                SqlState.INVALID_BINARY_REPRESENTATION, "incorrect binary data format");
+    }
+
+    /// The next value with its length before it, as arrays and rows hold them.
+    static @Nullable Object value(ByteBuffer in, PgType type, int typmod) {
+        Interrupts.check();
+        int length = in.getInt();
+        if (length == -1) {
+            return null;
+        }
+        if (length < 0 || length > in.remaining()) {
+            throw tooShort();
+        }
+        var bytes = new byte[length];
+        in.get(bytes);
+        return type.codec().decode(bytes, typmod);
+    }
+
+    /// @param form how a value becomes bytes: for a client or for a disk
+    static void write(
+            DataOutputStream out,
+            PgType type,
+            @Nullable Object value,
+            BiFunction<Codec, Object, byte[]> form)
+            throws IOException {
+        if (value == null) {
+            out.writeInt(-1);
+        } else {
+            var bytes = form.apply(type.codec(), value);
+            out.writeInt(bytes.length);
+            out.write(bytes);
+        }
+    }
+
+    public static String text(byte[] utf8) {
+        return text(utf8, 0, utf8.length);
+    }
+
+    public static String text(byte[] utf8, int start, int length) {
+        var text = new String(utf8, start, length, StandardCharsets.UTF_8);
+        if (text.indexOf('\uFFFD') >= 0 || text.indexOf('\0') >= 0) {
+            check(utf8, start, length);
+        }
+        return text;
+    }
+
+    /// U+FFFD may stand for a bad byte, or for itself.
+    private static void check(byte[] utf8, int start, int length) {
+        try {
+            var text =
+                    StandardCharsets.UTF_8
+                            .newDecoder()
+                            .decode(ByteBuffer.wrap(utf8, start, length))
+                            .toString();
+            if (text.indexOf('\0') >= 0) {
+                throw invalidEncoding("0x00");
+            }
+        } catch (CharacterCodingException e) {
+            throw invalidEncoding(badBytes(utf8, start, length));
+        }
+    }
+
+    private static SqlException invalidEncoding(String bytes) {
+        return new SqlException(
+                SqlState.CHARACTER_NOT_IN_REPERTOIRE,
+                "invalid byte sequence for encoding \"UTF8\": " + bytes);
+    }
+
+    /// The first bad sequence, with as many bytes as its first one announces.
+    private static String badBytes(byte[] utf8, int start, int length) {
+        var decoder = StandardCharsets.UTF_8.newDecoder();
+        var in = ByteBuffer.wrap(utf8, start, length);
+        decoder.decode(in, CharBuffer.allocate(length), true);
+        int at = in.position();
+        int first = utf8[at] & 0xFF;
+        int count = first >= 0xF0 && first < 0xF8 ? 4 : first >= 0xE0 ? 3 : first >= 0xC0 ? 2 : 1;
+        if (first >= 0xF8) {
+            count = 1;
+        }
+        var text = new StringBuilder();
+        for (int i = at; i < Math.min(at + count, start + length); i++) {
+            text.append(i == at ? "0x" : " 0x")
+                    .append(Character.forDigit((utf8[i] >> 4) & 0xF, 16))
+                    .append(Character.forDigit(utf8[i] & 0xF, 16));
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,47 @@
+package dev.mainstay.sql.type;
+
+import org.jspecify.annotations.Nullable;
+
+/// About how many bytes of heap a value takes.
+public final class ValueSize {
+
+    private static final int HEADER = 16;
+    private static final int REFERENCE = 4;
+    private static final int BOXED = 16;
+    private static final int OTHER = 48;
+
+    private ValueSize() {}
+
+    public static long of(@Nullable Object[] row) {
+        long bytes = HEADER + (long) REFERENCE * row.length;
+        for (var value : row) {
+            bytes += of(value);
+        }
+        return bytes;
+    }
+
+    public static long of(@Nullable Object value) {
+        return switch (value) {
+            case null -> 0;
+            case Integer _, Boolean _, Short _, Float _ -> BOXED;
+            case Long _, Double _ -> BOXED + 8;
+            case String text -> 2 * HEADER + 8 + text.length();
+            case Bytes bytes -> 2 * HEADER + bytes.length();
+            case byte[] bytes -> HEADER + bytes.length;
+            case PgArray array -> OTHER + of(array.elements());
+            case PgRecord row -> OTHER + of(row.fields());
+            case Json json -> ofJson(json);
+            default -> OTHER;
+        };
+    }
+
+    private static long ofJson(Json json) {
+        return switch (json) {
+            case Json.Text(String text) -> HEADER + of(text);
+            case Json.Array(Json[] elements) -> HEADER + of(elements);
+            case Json.Members(String[] keys, Json[] values) -> HEADER + of(keys) + of(values);
+            case Json.Numeral _ -> HEADER + OTHER;
+            case Json.Bool _, Json.Null _ -> 0;
+        };
+    }
+}

@@ -1,0 +1,80 @@
+package dev.mainstay.sql.type.time;
+
+import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.error.SqlState;
+import java.io.Serial;
+
+/// Why a text is no date, time or interval. Stays inside this package: whoever knows the text and
+/// the type makes it an [SqlException].
+final class BadDateTime extends RuntimeException {
+
+    @Serial private static final long serialVersionUID = 1;
+
+    enum Reason {
+        FORMAT,
+        FIELD_OVERFLOW,
+        /// The order of day and month may be another.
+        MONTH_DAY_OVERFLOW,
+        INTERVAL_OVERFLOW,
+        ZONE_OVERFLOW
+    }
+
+    private final Reason reason;
+
+    private BadDateTime(Reason reason) {
+        super(null, null, false, false);
+        this.reason = reason;
+    }
+
+    static BadDateTime format() {
+        return new BadDateTime(Reason.FORMAT);
+    }
+
+    static BadDateTime overflow() {
+        return new BadDateTime(Reason.FIELD_OVERFLOW);
+    }
+
+    static BadDateTime monthDay() {
+        return new BadDateTime(Reason.MONTH_DAY_OVERFLOW);
+    }
+
+    static BadDateTime zone() {
+        return new BadDateTime(Reason.ZONE_OVERFLOW);
+    }
+
+    Reason reason() {
+        return reason;
+    }
+
+    SqlException aboutInterval(String text) {
+        boolean isField = reason == Reason.FIELD_OVERFLOW;
+        return (isField ? new BadDateTime(Reason.INTERVAL_OVERFLOW) : this).about(text, "interval");
+    }
+
+    SqlException about(String text, String type) {
+        return switch (reason) {
+            case FORMAT ->
+                    new SqlException(
+                            SqlState.INVALID_DATETIME_FORMAT,
+                            "invalid input syntax for type " + type + ": \"" + text + "\"");
+            case FIELD_OVERFLOW -> outOfRange(text);
+            case MONTH_DAY_OVERFLOW ->
+                    outOfRange(text)
+                            .withHint("Perhaps you need a different \"datestyle\" setting.");
+            case INTERVAL_OVERFLOW ->
+                    new SqlException(
+                            SqlState.INTERVAL_FIELD_OVERFLOW,
+                            "interval field value out of range: \"" + text + "\"");
+            case ZONE_OVERFLOW ->
+                    new SqlException(
+                            SqlState.INVALID_TIME_ZONE_DISPLACEMENT_VALUE,
+                            "time zone displacement out of range: \"" + text + "\"");
+        };
+    }
+
+    private static SqlException outOfRange(String text) {
+        return new SqlException(
+                SqlState.DATETIME_FIELD_OVERFLOW,
+                "date/time field value out of range: \"" + text + "\"");
+    }
+}

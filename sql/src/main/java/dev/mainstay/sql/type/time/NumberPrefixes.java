@@ -1,0 +1,60 @@
+package dev.mainstay.sql.type.time;
+
+import static dev.mainstay.sql.type.time.TextFields.isDigit;
+
+/// Numbers inside texts, read as C's library reads them.
+final class NumberPrefixes {
+
+    private static final int EXACT_DIGITS = 15;
+    private static final double[] TENTHS = {
+        1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15
+    };
+
+    private NumberPrefixes() {}
+
+    /// The fraction from the point at `at` to the end of the text; a point alone is 0.
+    static double fraction(String text, int at) {
+        int end = DateReader.digits(text, at + 1);
+        if (end < text.length()) {
+            throw BadDateTime.format();
+        }
+        int count = end - at - 1;
+        if (count > EXACT_DIGITS) {
+            return Double.parseDouble(text.substring(at, end));
+        }
+        long value = 0;
+        for (int i = at + 1; i < end; i++) {
+            value = value * 10 + text.charAt(i) - '0';
+        }
+        return value / TENTHS[count];
+    }
+
+    /// Where the floating-point number that begins at `from` ends; `from` if there is none.
+    static int floatEnd(String text, int from) {
+        int at = from;
+        if (at < text.length() && (text.charAt(at) == '-' || text.charAt(at) == '+')) {
+            at++;
+        }
+        int digits = DateReader.digits(text, at) - at;
+        at += digits;
+        if (at < text.length() && text.charAt(at) == '.') {
+            int after = DateReader.digits(text, at + 1);
+            digits += after - at - 1;
+            at = after;
+        }
+        if (digits == 0) {
+            return from;
+        }
+        if (at < text.length() && (text.charAt(at) == 'e' || text.charAt(at) == 'E')) {
+            int exponent = at + 1;
+            if (exponent < text.length()
+                    && (text.charAt(exponent) == '-' || text.charAt(exponent) == '+')) {
+                exponent++;
+            }
+            if (exponent < text.length() && isDigit(text.charAt(exponent))) {
+                at = DateReader.digits(text, exponent);
+            }
+        }
+        return at;
+    }
+}

@@ -1,0 +1,34 @@
+package dev.mainstay.sql.function;
+
+import dev.mainstay.sql.SqlEngine;
+import dev.mainstay.sql.service.EngineServices;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.service.SessionServices;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.txn.StoreDatabase;
+
+/// An environment for tests below the session: it has the engine's services over an empty database.
+public interface SessionlessEnv extends Env {
+
+    SqlEngine ENGINE = new SqlEngine(new StoreDatabase(new MemoryReplica()), new OneNodeCluster());
+
+    @Override
+    default EngineServices engine() {
+        return ENGINE.services(this);
+    }
+
+    @Override
+    default SessionServices session() {
+        throw new AssertionError("this test has no session");
+    }
+
+    @Override
+    default RoutineCalls routines() {
+        throw new AssertionError("this test has no session");
+    }
+
+    @Override
+    default TriggerCalls triggers() {
+        throw new AssertionError("this test has no session");
+    }
+}

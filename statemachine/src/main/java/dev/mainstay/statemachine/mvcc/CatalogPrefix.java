@@ -1,0 +1,57 @@
+package dev.mainstay.statemachine.mvcc;
+
+/// The second byte of every key that begins with [Keyspace#CATALOG]. This is the only list of these
+/// letters. They are part of the disk format, so a letter is never changed or used again.
+///
+/// A lower-case letter begins the descriptor of a catalog object, which only DDL writes. An
+/// upper-case letter begins other data of the SQL engine.
+public final class CatalogPrefix {
+
+    public static final byte FIRST_OBJECT = 'a';
+    public static final byte LAST_OBJECT = 'z';
+
+    public static final byte GRANTS = 'a';
+    public static final byte COMMENT = 'd';
+    public static final byte ROUTINE = 'f';
+    public static final byte ROLE_MEMBERSHIP = 'm';
+    public static final byte SCHEMA = 'n';
+    public static final byte DEFAULT_GRANTS = 'p';
+    public static final byte STATISTICS = 'q';
+    public static final byte RELATION = 'r';
+    public static final byte ROLE_SETTINGS = 's';
+    public static final byte TYPE = 't';
+    public static final byte ROLE = 'u';
+    public static final byte EXTENSION = 'x';
+
+    /// A range of rows that an open transaction is storing ahead of its commit.
+    public static final byte RANGE_BEING_LOADED = 'B';
+
+    /// The one key that every change of the catalog writes.
+    public static final byte EPOCH = 'E';
+
+    /// A range of rows that no table uses any more, and that the leader will delete.
+    public static final byte DEAD_RANGE = 'G';
+
+    /// The number of the current attempt under an idempotency key.
+    public static final byte ATTEMPT_COUNTER = 'I';
+
+    /// A replication slot.
+    public static final byte SLOT = 'L';
+
+    /// The one key that holds what the last NOTIFY sent.
+    public static final byte NOTIFICATIONS = 'M';
+
+    /// A name that an object has taken.
+    public static final byte NAME = 'N';
+
+    /// The counter of oids.
+    public static final byte OID_COUNTER = 'O';
+
+    /// The counter of row numbers of a table without a primary key.
+    public static final byte ROW_NUMBER_COUNTER = 'R';
+
+    /// A note that a row has received another primary key.
+    public static final byte MOVED_ROW = 'V';
+
+    private CatalogPrefix() {}
+}
