@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
@@ -145,7 +146,7 @@ public final class Analyzer {
     /// A domain's check, in which VALUE is an [Expr.CaseValue].
     public Expr readDomainCheck(String sql, int type, int typmod) {
         return guarded(() ->
-                LocationStripper.of(
+                CanonicalExpressions.strip(
                         StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod)));
     }
 

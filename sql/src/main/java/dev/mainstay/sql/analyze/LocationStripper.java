@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
 import dev.mainstay.sql.error.Interrupts;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.ValueIdentity;
@@ -20,7 +21,9 @@ final class LocationStripper {
                     && x.attribute() == y.attribute()
                     && x.levelsUp() == y.levelsUp();
         }
-        return mayBeEqual(a, b) && of(a).equals(of(QueryEquality.adopted(b, a)));
+        return mayBeEqual(a, b)
+                && CanonicalExpressions.strip(a)
+                        .equals(CanonicalExpressions.strip(QueryEquality.adopted(b, a)));
     }
 
     /// A number that is the same for expressions that [#areEqual].
@@ -82,108 +85,6 @@ final class LocationStripper {
             case Expr.CoerceToDomain e when e.form() == Expr.Form.IMPLICIT_CAST ->
                     withoutCasts(e.argument());
             default -> expression;
-        };
-    }
-
-    static Expr of(Expr expression) {
-        var inner = ExprTree.map(expression, LocationStripper::of);
-        return switch (inner) {
-            case Expr.Const(int type, int typmod, var value, _) ->
-                    new Expr.Const(type, typmod, value, 0);
-            case Expr.Var e ->
-                    new Expr.Var(e.entry(), e.attribute(), e.type(), e.typmod(), e.levelsUp(), 0);
-            case Expr.Param e ->
-                    new Expr.Param(e.number(), e.isExecution(), e.type(), e.typmod(), 0);
-            case Expr.FunctionCall e ->
-                    new Expr.FunctionCall(
-                            e.function(),
-                            e.type(),
-                            e.typmod(),
-                            e.returnsSet(),
-                            e.isVariadic(),
-                            e.isVolatile(),
-                            Expr.Form.CALL,
-                            e.arguments(),
-                            0);
-            case Expr.OperatorCall e ->
-                    new Expr.OperatorCall(
-                            e.kind(), e.operator(), e.function(), e.type(), e.arguments(), 0);
-            case Expr.ScalarArrayCall e ->
-                    new Expr.ScalarArrayCall(
-                            e.operator(), e.function(), e.isAll(), e.scalar(), e.array(), 0);
-            case Expr.Bool e -> new Expr.Bool(e.kind(), e.arguments(), 0);
-            case Expr.SubLink e ->
-                    new Expr.SubLink(e.kind(), e.test(), e.query(), e.type(), e.typmod(), 0);
-            case Expr.AggregateCall e ->
-                    new Expr.AggregateCall(
-                            e.function(),
-                            e.type(),
-                            e.direct(),
-                            e.arguments(),
-                            e.order(),
-                            e.isDistinct(),
-                            e.filter(),
-                            e.isStar(),
-                            e.isVariadic(),
-                            e.levelsUp(),
-                            0);
-            case Expr.Grouping e -> new Expr.Grouping(e.arguments(), e.levelsUp(), 0);
-            case Expr.WindowCall e ->
-                    new Expr.WindowCall(
-                            e.function(),
-                            e.type(),
-                            e.arguments(),
-                            e.filter(),
-                            e.isStar(),
-                            e.isAggregate(),
-                            e.window(),
-                            0);
-            default -> other(inner);
-        };
-    }
-
-    private static Expr other(Expr inner) {
-        return switch (inner) {
-            case Expr.Case e -> new Expr.Case(e.operand(), e.whens(), e.otherwise(), e.type(), 0);
-            case Expr.Coalesce e -> new Expr.Coalesce(e.type(), e.arguments(), 0);
-            case Expr.MinMax e -> new Expr.MinMax(e.isGreatest(), e.type(), e.arguments(), 0);
-            case Expr.NullTest e -> new Expr.NullTest(e.argument(), e.isNot(), e.isRow(), 0);
-            case Expr.BooleanTest e -> new Expr.BooleanTest(e.argument(), e.value(), e.isNot(), 0);
-            case Expr.ArrayOf e ->
-                    new Expr.ArrayOf(e.type(), e.elementType(), e.isNested(), e.elements(), 0);
-            case Expr.Row e -> new Expr.Row(e.type(), e.fields(), e.names(), 0);
-            case Expr.Subscript e ->
-                    new Expr.Subscript(
-                            e.container(),
-                            e.upper(),
-                            e.lower(),
-                            e.isSlice(),
-                            e.value(),
-                            e.type(),
-                            e.typmod(),
-                            0);
-            case Expr.Field e -> new Expr.Field(e.row(), e.attribute(), e.type(), e.typmod(), 0);
-            case Expr.Relabel e ->
-                    new Expr.Relabel(
-                            e.argument(), e.type(), e.typmod(), Expr.Form.IMPLICIT_CAST, 0);
-            case Expr.CoerceViaText e ->
-                    new Expr.CoerceViaText(
-                            e.argument(), e.type(), e.typmod(), Expr.Form.IMPLICIT_CAST, 0);
-            case Expr.CoerceArray e ->
-                    new Expr.CoerceArray(
-                            e.argument(),
-                            e.element(),
-                            e.type(),
-                            e.typmod(),
-                            Expr.Form.IMPLICIT_CAST,
-                            0);
-            case Expr.CoerceToDomain e ->
-                    new Expr.CoerceToDomain(
-                            e.argument(), e.type(), e.typmod(), Expr.Form.IMPLICIT_CAST, 0);
-            case Expr.Collate e -> new Expr.Collate(e.argument(), e.collation(), 0);
-            case Expr.SqlValue e -> new Expr.SqlValue(e.name(), e.type(), e.typmod(), 0);
-            case Expr.Default e -> new Expr.Default(e.type(), e.typmod(), 0);
-            default -> inner;
         };
     }
 }

@@ -4,8 +4,6 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.Expression.SubLinkType;
 import dev.mainstay.sql.ast.ExpressionLocations;
-import dev.mainstay.sql.ast.PreparableStmt;
-import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.TableRef;
@@ -51,27 +49,9 @@ final class MultiAssignmentSources {
         var star = new ColumnRef(List.of(alias.aliasname()), true, link.location());
         var row = new Expression.RowExpr(List.of(star), false, link.location());
         var wrapped =
-                new SelectStmt(
-                        null,
-                        null,
+                SelectStmt.of(
                         List.of(new ResTarget(null, List.of(), row, link.location())),
-                        List.of(new TableRef.RangeSubselect(false, link.subselect(), alias)),
-                        null,
-                        List.of(),
-                        false,
-                        null,
-                        List.of(),
-                        List.of(),
-                        List.of(),
-                        null,
-                        null,
-                        LimitOption.DEFAULT,
-                        List.of(),
-                        null,
-                        PreparableStmt.SetOperation.NONE,
-                        false,
-                        null,
-                        null);
+                        List.of(new TableRef.RangeSubselect(false, link.subselect(), alias)));
         var subquery =
                 (Expr.SubLink)
                         ExpressionAnalyzer.analyze(

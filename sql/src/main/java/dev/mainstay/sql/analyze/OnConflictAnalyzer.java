@@ -9,6 +9,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.OnConflict;
@@ -163,7 +164,7 @@ final class OnConflictAnalyzer {
                     && column.attribute() > 0) {
                 columns.add(column.attribute());
             } else {
-                expressions.add(LocationStripper.of(expression));
+                expressions.add(CanonicalExpressions.strip(expression));
             }
         }
     }

@@ -4,11 +4,8 @@ import dev.mainstay.sql.ast.Expression;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.Expression.FuncCall;
 import dev.mainstay.sql.ast.PreparableStmt.CallStmt;
-import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
-import dev.mainstay.sql.ast.PreparableStmt.SetOperation;
 import dev.mainstay.sql.ast.ResTarget;
-import dev.mainstay.sql.ast.TableRef;
 import dev.mainstay.sql.ast.TableRef.RangeFunction;
 import dev.mainstay.sql.ast.TableRef.RowsFromItem;
 import dev.mainstay.sql.catalog.Routine;
@@ -43,31 +40,7 @@ final class ProcedureCallAnalyzer {
                 hasOutputs ? List.of(new ResTarget(null, List.of(), all, 0)) : List.of();
         var item = new RowsFromItem(call, List.of());
         var from = new RangeFunction(false, false, false, List.of(item), null, List.of());
-        return SelectAnalyzer.analyze(scope, select(targets, from));
-    }
-
-    private static SelectStmt select(List<ResTarget> targets, TableRef from) {
-        return new SelectStmt(
-                null,
-                null,
-                targets,
-                List.of(from),
-                null,
-                List.of(),
-                false,
-                null,
-                List.of(),
-                List.of(),
-                List.of(),
-                null,
-                null,
-                LimitOption.DEFAULT,
-                List.of(),
-                null,
-                SetOperation.NONE,
-                false,
-                null,
-                null);
+        return SelectAnalyzer.analyze(scope, SelectStmt.of(targets, List.of(from)));
     }
 
     private static boolean hasOutputs(QueryScope scope, FuncCall call) {

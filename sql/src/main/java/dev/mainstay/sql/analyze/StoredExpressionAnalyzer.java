@@ -7,6 +7,7 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.function.Procedure;
 import dev.mainstay.sql.memory.BoundedCache;
 import dev.mainstay.sql.parse.Parser;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
@@ -42,7 +43,7 @@ final class StoredExpressionAnalyzer {
                 isOwn || value.type() == type || value.type() == Oids.UNKNOWN
                         ? null
                         : analysis.coercions.toTarget(value, type, -1, CoercionMode.assignment(0));
-        return LocationStripper.of(fitted == null ? value : fitted);
+        return CanonicalExpressions.strip(fitted == null ? value : fitted);
     }
 
     /// @param relation whose columns it may use, as entry 1
@@ -55,7 +56,7 @@ final class StoredExpressionAnalyzer {
             int type,
             int typmod) {
         var parsed = Parser.parseExpression(text);
-        return LocationStripper.of(
+        return CanonicalExpressions.strip(
                 expression(analysis.ofStoredText(), relation, parsed, kind, type, typmod));
     }
 

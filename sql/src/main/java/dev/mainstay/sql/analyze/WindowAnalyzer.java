@@ -8,6 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.FrameBound;
 import dev.mainstay.sql.kind.FrameExclusion;
 import dev.mainstay.sql.kind.FrameMode;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query.GroupClause;
@@ -67,7 +68,7 @@ final class WindowAnalyzer {
     }
 
     private static @Nullable Expr unplaced(@Nullable Expr offset) {
-        return offset == null ? null : LocationStripper.of(offset);
+        return offset == null ? null : CanonicalExpressions.strip(offset);
     }
 
     /// Calls refer to windows by their places in the query's list.

@@ -64,11 +64,16 @@ public sealed interface PreparableStmt extends Statement {
         /// `SELECT value`.
         public static SelectStmt of(Expression value) {
             var target = new ResTarget(null, List.of(), value, value.location());
+            return of(List.of(target), List.of());
+        }
+
+        /// `SELECT targets FROM from`, without any other clause.
+        public static SelectStmt of(List<ResTarget> targets, List<TableRef> from) {
             return new SelectStmt(
                     null,
                     null,
-                    List.of(target),
-                    List.of(),
+                    targets,
+                    from,
                     null,
                     List.of(),
                     false,

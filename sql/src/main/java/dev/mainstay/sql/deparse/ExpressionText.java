@@ -4,6 +4,7 @@ import dev.mainstay.sql.function.BuiltInOperators;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +20,12 @@ final class ExpressionText {
         var cast = CastText.of(expression);
         if (cast != null) {
             cast(out, expression, cast, showsImplicit);
-            return;
+        } else {
+            writeNonCast(out, expression, showsImplicit);
         }
+    }
+
+    private static void writeNonCast(SqlWriter out, Expr expression, boolean showsImplicit) {
         switch (expression) {
             case Expr.Var e -> ColumnText.write(out, e, false);
             case Expr.Const e -> LiteralText.write(out, e, LiteralText.Label.IF_NEEDED);
@@ -36,12 +41,6 @@ final class ExpressionText {
             case Expr.AggregateCall e -> CallText.aggregate(out, e);
             case Expr.WindowCall e -> CallText.window(out, e);
             case Expr.Case e -> choice(out, e);
-            default -> other(out, expression, showsImplicit);
-        }
-    }
-
-    private static void other(SqlWriter out, Expr expression, boolean showsImplicit) {
-        switch (expression) {
             case Expr.Grouping e -> call(out, "GROUPING(", e.arguments());
             case Expr.Coalesce e -> call(out, "COALESCE(", e.arguments());
             case Expr.MinMax e -> call(out, e.isGreatest() ? "GREATEST(" : "LEAST(", e.arguments());
@@ -73,7 +72,14 @@ final class ExpressionText {
             case Expr.Collate e -> collate(out, e);
             case Expr.CaseValue _ -> out.add("VALUE");
             case Expr.Default _ -> out.add("DEFAULT");
-            default -> throw new IllegalStateException(expression.getClass().getSimpleName());
+            case Expr.Relabel _,
+                    Expr.CoerceViaText _,
+                    Expr.CoerceArray _,
+                    Expr.CoerceToDomain _,
+                    Expr.FieldStore _,
+                    Expr.Slot _,
+                    Expr.SubPlan _ ->
+                    throw new IllegalStateException(expression.getClass().getSimpleName());
         }
     }
 
@@ -102,14 +108,14 @@ final class ExpressionText {
         out.add(isWrapped ? ")" : "");
     }
 
-    private static void call(SqlWriter out, String name, java.util.List<Expr> arguments) {
+    private static void call(SqlWriter out, String name, List<Expr> arguments) {
         out.add(name);
         out.expressions(arguments, true);
         out.add(")");
     }
 
     /// A row of a named type has a field for each column that the type has now.
-    private static java.util.List<Expr> presentFields(SqlWriter out, Expr.Row row) {
+    private static List<Expr> presentFields(SqlWriter out, Expr.Row row) {
         var type = out.catalog().type(row.type());
         var relation = type == null ? null : out.catalog().relation(type.relation());
         if (relation == null) {
@@ -127,13 +133,13 @@ final class ExpressionText {
         return fields;
     }
 
-    static void row(SqlWriter out, java.util.List<Expr> fields) {
+    static void row(SqlWriter out, List<Expr> fields) {
         out.add("ROW(");
         items(out, fields);
         out.add(")");
     }
 
-    private static void items(SqlWriter out, java.util.List<Expr> fields) {
+    private static void items(SqlWriter out, List<Expr> fields) {
         for (int i = 0; i < fields.size(); i++) {
             out.add(i == 0 ? "" : ", ");
             writeItem(out, fields.get(i), true);

@@ -1,5 +1,6 @@
 package dev.mainstay.sql.plan;
 
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.ArrayList;

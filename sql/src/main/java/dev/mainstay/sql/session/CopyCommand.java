@@ -3,9 +3,7 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.access.AccessControl;
 import dev.mainstay.sql.ast.Expression.ColumnRef;
 import dev.mainstay.sql.ast.PreparableStmt;
-import dev.mainstay.sql.ast.PreparableStmt.LimitOption;
 import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
-import dev.mainstay.sql.ast.PreparableStmt.SetOperation;
 import dev.mainstay.sql.ast.RawStmt;
 import dev.mainstay.sql.ast.ResTarget;
 import dev.mainstay.sql.ast.SessionStmt.CopyStmt;
@@ -267,27 +265,7 @@ final class CopyCommand {
                         name.relpersistence(),
                         null,
                         name.location());
-        return new SelectStmt(
-                null,
-                null,
-                targets,
-                List.of(only),
-                null,
-                List.of(),
-                false,
-                null,
-                List.of(),
-                List.of(),
-                List.of(),
-                null,
-                null,
-                LimitOption.DEFAULT,
-                List.of(),
-                null,
-                SetOperation.NONE,
-                false,
-                null,
-                null);
+        return SelectStmt.of(targets, List.of(only));
     }
 
     private RunningStatement copyOut(

@@ -106,7 +106,14 @@ final class ExplainColumns {
             case Plan.SetOp p -> column(p.left(), column);
             case Plan.RecursiveUnion p -> column(p.first(), column);
             case Plan.Modify p -> returned(p).of(p.returning().get(column));
-            default -> column(input(plan), column);
+            case Plan.Gate _,
+                    Plan.Filter _,
+                    Plan.Sort _,
+                    Plan.Limit _,
+                    Plan.Unique _,
+                    Plan.Materialize _,
+                    Plan.LockRows _ ->
+                    column(input(plan), column);
         };
     }
 

@@ -60,22 +60,6 @@ final class ExplainExpressions {
             case Expr.CoerceArray e -> cast(e.argument(), e.type(), e.typmod());
             case Expr.CoerceToDomain e -> cast(e.argument(), e.type(), e.typmod());
             case Expr.AggregateCall _, Expr.WindowCall _, Expr.Grouping _ -> aggregate(expression);
-            default -> other(expression);
-        };
-    }
-
-    private static String truth(boolean value) {
-        return value ? "TRUE" : "FALSE";
-    }
-
-    private String list(List<Expr> expressions, String separator) {
-        var joiner = new StringJoiner(separator);
-        expressions.forEach(expression -> joiner.add(of(expression)));
-        return joiner.toString();
-    }
-
-    private String other(Expr expression) {
-        return switch (expression) {
             case Expr.SubPlan e -> subPlan(e);
             case Expr.SubLink _ -> "(SubQuery)";
             case Expr.Case e -> choice(e);
@@ -96,8 +80,18 @@ final class ExplainExpressions {
             case Expr.FieldStore e -> "ROW(" + list(e.values(), ", ") + ")";
             case Expr.SqlValue e -> e.name().toUpperCase(java.util.Locale.ROOT);
             case Expr.NextValue e -> "nextval('" + relation(e.sequence()) + "'::regclass)";
-            default -> "DEFAULT";
+            case Expr.Default _, Expr.Collate _ -> "DEFAULT";
         };
+    }
+
+    private static String truth(boolean value) {
+        return value ? "TRUE" : "FALSE";
+    }
+
+    private String list(List<Expr> expressions, String separator) {
+        var joiner = new StringJoiner(separator);
+        expressions.forEach(expression -> joiner.add(of(expression)));
+        return joiner.toString();
     }
 
     private String relation(int oid) {

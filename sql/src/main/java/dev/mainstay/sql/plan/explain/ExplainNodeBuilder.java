@@ -71,23 +71,7 @@ final class ExplainNodeBuilder {
     }
 
     private ExplainNode build(Plan plan) {
-        var node =
-                switch (plan) {
-                    case Plan.Project p -> projected(p);
-                    case Plan.Filter p -> filtered(p);
-                    case Plan.SeqScan _,
-                            Plan.IndexScan _,
-                            Plan.SystemScan _,
-                            Plan.FunctionScan _,
-                            Plan.ValuesScan _,
-                            Plan.CteScan _,
-                            Plan.WorkTableScan _ ->
-                            scan(plan);
-                    case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan);
-                    case Plan.Aggregate p -> aggregate(p);
-                    case Plan.Modify p -> modify(p);
-                    default -> step(plan);
-                };
+        var node = step(plan);
         if (isVerbose && plan.width() > 0 && !(plan instanceof Plan.Filter)) {
             node.details.putFirst("Output", names.all(plan));
         }
@@ -352,6 +336,19 @@ final class ExplainNodeBuilder {
 
     private ExplainNode step(Plan plan) {
         return switch (plan) {
+            case Plan.Project p -> projected(p);
+            case Plan.Filter p -> filtered(p);
+            case Plan.SeqScan _,
+                    Plan.IndexScan _,
+                    Plan.SystemScan _,
+                    Plan.FunctionScan _,
+                    Plan.ValuesScan _,
+                    Plan.CteScan _,
+                    Plan.WorkTableScan _ ->
+                    scan(plan);
+            case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan);
+            case Plan.Aggregate p -> aggregate(p);
+            case Plan.Modify p -> modify(p);
             case Plan.Result p -> {
                 var node = node("Result", p);
                 if (p.condition() != null) {
@@ -382,7 +379,6 @@ final class ExplainNodeBuilder {
                 yield node.kind("Node Type", "SetOp").kind("Command", command);
             }
             case Plan.RecursiveUnion p -> node("Recursive Union", p, p.first(), p.next());
-            default -> throw new IllegalStateException("no such step");
         };
     }
 }

@@ -1,20 +1,34 @@
-package dev.mainstay.sql.plan;
+package dev.mainstay.sql.query;
 
-import dev.mainstay.sql.query.Expr;
-
-/// Expressions without their place in the statement's text, and without the difference between
-/// casts that were written and those that were not, so that those which do the same are equal.
-final class CanonicalExpressions {
+/// Removes from expressions what only records how they were written: the location in the statement,
+/// and whether a cast was explicit. Expressions that compute the same value are then `equals`.
+public final class CanonicalExpressions {
 
     private CanonicalExpressions() {}
 
-    /// The same node at `location`; what is below it stays.
-    static Expr at(int location, Expr expression) {
-        if (expression.location() == location && !isWrittenCast(expression)) {
+    /// Returns the top node in canonical form, at `location`. Its children stay as they are, and a
+    /// call in SQL syntax, such as `EXTRACT(… FROM …)`, keeps that form.
+    public static Expr at(int location, Expr expression) {
+        if (expression.location() == location && !hasCastForm(expression)) {
             return expression;
         }
+        return copy(expression, location, true);
+    }
+
+    /// Returns the whole tree in canonical form, without locations and with every call in plain
+    /// syntax. Subqueries stay as they are.
+    public static Expr strip(Expr expression) {
+        return copy(ExprTree.map(expression, CanonicalExpressions::strip), 0, false);
+    }
+
+    private static Expr copy(Expr expression, int location, boolean keepsSqlSyntax) {
         return switch (expression) {
             case Expr.Const e -> new Expr.Const(e.type(), e.typmod(), e.value(), location);
+            case Expr.Var e ->
+                    new Expr.Var(
+                            e.entry(), e.attribute(), e.type(), e.typmod(), e.levelsUp(), location);
+            case Expr.SubLink e ->
+                    new Expr.SubLink(e.kind(), e.test(), e.query(), e.type(), e.typmod(), location);
             case Expr.Param e ->
                     new Expr.Param(e.number(), e.isExecution(), e.type(), e.typmod(), location);
             case Expr.FunctionCall e ->
@@ -25,7 +39,7 @@ final class CanonicalExpressions {
                             e.returnsSet(),
                             e.isVariadic(),
                             e.isVolatile(),
-                            isWritten(e) ? Expr.Form.CALL : e.form(),
+                            keepsSqlSyntax && !isCast(e) ? e.form() : Expr.Form.CALL,
                             e.arguments(),
                             location);
             case Expr.OperatorCall e ->
@@ -64,27 +78,6 @@ final class CanonicalExpressions {
                             e.isAggregate(),
                             e.window(),
                             location);
-            default -> form(location, expression);
-        };
-    }
-
-    private static boolean isWrittenCast(Expr expression) {
-        return switch (expression) {
-            case Expr.FunctionCall e -> isWritten(e);
-            case Expr.Relabel e -> e.form() != Expr.Form.IMPLICIT_CAST;
-            case Expr.CoerceViaText e -> e.form() != Expr.Form.IMPLICIT_CAST;
-            case Expr.CoerceArray e -> e.form() != Expr.Form.IMPLICIT_CAST;
-            case Expr.CoerceToDomain e -> e.form() != Expr.Form.IMPLICIT_CAST;
-            default -> false;
-        };
-    }
-
-    private static boolean isWritten(Expr.FunctionCall call) {
-        return call.form() == Expr.Form.EXPLICIT_CAST || call.form() == Expr.Form.IMPLICIT_CAST;
-    }
-
-    private static Expr form(int location, Expr expression) {
-        return switch (expression) {
             case Expr.Case e ->
                     new Expr.Case(e.operand(), e.whens(), e.otherwise(), e.type(), location);
             case Expr.Coalesce e -> new Expr.Coalesce(e.type(), e.arguments(), location);
@@ -128,7 +121,30 @@ final class CanonicalExpressions {
                             e.argument(), e.type(), e.typmod(), Expr.Form.IMPLICIT_CAST, location);
             case Expr.Collate e -> new Expr.Collate(e.argument(), e.collation(), location);
             case Expr.SqlValue e -> new Expr.SqlValue(e.name(), e.type(), e.typmod(), location);
-            default -> expression;
+            case Expr.Default e -> new Expr.Default(e.type(), e.typmod(), location);
+            case Expr.CaseValue _,
+                    Expr.RowCompare _,
+                    Expr.FieldStore _,
+                    Expr.NextValue _,
+                    Expr.Slot _,
+                    Expr.SubPlan _ ->
+                    expression;
         };
+    }
+
+    /// Returns true for a cast whose `form` is not the canonical one.
+    private static boolean hasCastForm(Expr expression) {
+        return switch (expression) {
+            case Expr.FunctionCall e -> isCast(e);
+            case Expr.Relabel e -> e.form() != Expr.Form.IMPLICIT_CAST;
+            case Expr.CoerceViaText e -> e.form() != Expr.Form.IMPLICIT_CAST;
+            case Expr.CoerceArray e -> e.form() != Expr.Form.IMPLICIT_CAST;
+            case Expr.CoerceToDomain e -> e.form() != Expr.Form.IMPLICIT_CAST;
+            default -> false;
+        };
+    }
+
+    private static boolean isCast(Expr.FunctionCall call) {
+        return call.form() == Expr.Form.EXPLICIT_CAST || call.form() == Expr.Form.IMPLICIT_CAST;
     }
 }
