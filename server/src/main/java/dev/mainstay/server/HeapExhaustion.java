@@ -8,16 +8,17 @@ import java.lang.management.MemoryType;
 import java.util.List;
 import javax.management.NotificationEmitter;
 
-/// Ends the node when a garbage collection leaves next to nothing of the heap free.
+/// Halts the node when a garbage collection leaves almost no heap free.
 ///
-/// Then any small allocation may have failed: in the midst of changing a shared structure, or in a
-/// library that swallows the error. An `OutOfMemoryError` at any other time comes from one large
-/// allocation, which fails before it has changed anything; a session survives that, and every other
-/// thread ends the node by itself. Sessions are stopped long before this point (`sql.memory`).
+/// At that point any small allocation may have failed, in the middle of changing a shared structure
+/// or in a library that swallows the error. An `OutOfMemoryError` at any other time comes from one
+/// large allocation, which fails before it has changed anything: a session survives it, and on
+/// every other thread it halts the node. `sql.memory` stops sessions long before the heap is
+/// exhausted.
 final class HeapExhaustion {
 
-    /// One part of so many must be free. It is more than a survivor space, which counts as free
-    /// although nothing can be allocated in it.
+    /// At least 1/24 of the heap must be free. That is more than a survivor space, which counts as
+    /// free although nothing can be allocated in it.
     private static final int FREE_PART = 24;
 
     private HeapExhaustion() {}

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the journal of a group that has no leader for long since too few members answer, and the
-/// way out. Used by one thread at a time.
+/// Logs a warning, with the way to recover, when the group has long had no leader because too few
+/// members answer. Used by one thread at a time.
 final class MissingMajority {
 
     private static final Logger LOG = LoggerFactory.getLogger(MissingMajority.class);
 
-    /// Longer than any restart of the others that goes well.
+    /// Longer than a normal restart of the other members.
     private static final long PATIENCE_NANOS = Duration.ofSeconds(15).toNanos();
 
     private static final Duration ANSWER = Duration.ofSeconds(1);
@@ -26,8 +26,8 @@ final class MissingMajority {
         this.gateway = gateway;
     }
 
-    /// To be called every few seconds; asks the others when there is no leader, which takes a
-    /// while.
+    /// Polls the other members if there is no leader, which blocks for up to a second. Called every
+    /// few seconds.
     void look() throws InterruptedException {
         if (gateway.standing().leader() != null) {
             ledAt = System.nanoTime();

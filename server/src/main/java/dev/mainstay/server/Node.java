@@ -67,7 +67,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One node: the objects, put together by hand, started in order and stopped in reverse.
+/// One running node: creates and wires its parts, starts them in order, schedules their background
+/// work, and stops them in reverse.
 public final class Node implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -130,7 +131,7 @@ public final class Node implements AutoCloseable {
                         grpc::connect,
                         threads.eventLoop(),
                         config.raft().electionTimeout(),
-                        // As for deletes: this may be what gives the disk its space back.
+                        // The same reserve as for deletes: a checkpoint may free disk space.
                         config.raft().diskReserveBytes() / 2);
         shelf =
                 new ServedCheckpoints(
@@ -218,7 +219,7 @@ public final class Node implements AutoCloseable {
         return identity.member();
     }
 
-    /// A start writes: on a full disk in the place of its ballast.
+    /// Releases ballast if the disk is full, because starting needs to write.
     private static void makeRoom(NodeConfig config) throws IOException {
         var directory = config.directory();
         var ballast = new Ballast(directory, config.raft().diskReserveBytes());
@@ -227,7 +228,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// Scripts that were written for PostgreSQL leave them.
+    /// Warns about PostgreSQL's signal files, which scripts written for it may create.
     private static void warnOfSignals(NodeConfig config) {
         for (var name : List.of("standby.signal", "recovery.signal")) {
             if (Files.exists(config.directory().resolve(name))) {
@@ -276,7 +277,7 @@ public final class Node implements AutoCloseable {
         return tls != null && config.security().isHttpEncrypted() ? tls : null;
     }
 
-    /// Returns who may read the node's figures, and how.
+    /// Opens the gRPC port, and returns the access rules and TLS for the HTTP port.
     private HttpPort.Guards openGrpc() throws IOException {
         var scratch = config.directory().resolve("outgoing");
         var snapshot = new EtcdSnapshot(machine::store, identity.group(), scratch);
@@ -310,7 +311,7 @@ public final class Node implements AutoCloseable {
         return new HttpPort.Guards(etcd.monitors(), httpTls());
     }
 
-    /// The gRPC services that are not etcd's.
+    /// Returns the gRPC services that are not part of etcd's API.
     private List<ServerServiceDefinition> ownServices(EtcdServices etcd, Path scratch) {
         var peers =
                 new PeerService(
@@ -337,7 +338,7 @@ public final class Node implements AutoCloseable {
         return services;
     }
 
-    /// Every method that the gRPC port serves.
+    /// Returns every method that the gRPC port serves.
     List<MethodDescriptor<?, ?>> grpcMethods() {
         return grpc.methods();
     }
@@ -359,7 +360,7 @@ public final class Node implements AutoCloseable {
         var _ = threads.timer().scheduleWithFixedDelay(run, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /// Whoever has shown a certificate that is revoked now goes.
+    /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.
     private void lookAtGuests() {
         if (tls != null) {
             tls.look();
@@ -386,8 +387,8 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// Where it may take long: a closed store writes down what it holds. Nothing is left to do for
-    /// a node that stops.
+    /// Runs a task in 10 seconds on an upkeep thread, where it may block: closing a store flushes
+    /// it. Does nothing if the node is stopping.
     private void afterAWhile(Runnable run) {
         if (!threads.isEnding()) {
             var _ = threads.timer().schedule(() -> threads.upkeep(run), 10, TimeUnit.SECONDS);
@@ -402,7 +403,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// A node may come back on another host, or with other ports.
+    /// Publishes this member's addresses, which may have changed with a restart.
     private void publish() {
         threads.upkeep(() -> {
             try {
@@ -415,7 +416,7 @@ public final class Node implements AutoCloseable {
         });
     }
 
-    /// Not twice at once: a statement may take long.
+    /// Syncs etcd's users with SQL's roles, unless the last run is still waiting for a statement.
     private void lookAtUsers(EtcdServices etcd) {
         if (isLookingAtUsers.compareAndSet(false, true)) {
             threads.upkeep(() -> {
@@ -430,7 +431,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// Not twice at once: deleting what a large table left takes long.
+    /// Runs SQL's upkeep, unless the last run is still busy, such as with a large dropped table.
     private void lookAfterSql() {
         if (isLookingAfterSql.compareAndSet(false, true)) {
             threads.upkeep(() -> {
@@ -453,7 +454,7 @@ public final class Node implements AutoCloseable {
         });
     }
 
-    /// Hands leadership over, finishes what is in flight, closes. Blocking, seconds.
+    /// Transfers the leadership, finishes the requests in flight, and closes. Blocks for seconds.
     @Override
     public void close() {
         LOG.info("stops");
@@ -489,7 +490,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /// New connections are refused, calls that wait are answered.
+    /// Refuses new connections, and waits until the pending calls are answered.
     private void drain() throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS);
         grpc.drain(deadline);

@@ -5,12 +5,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// How fast this node applies the log. Any thread.
+/// Measures how many bytes a second this node applies. Any thread.
 final class ApplyRate {
 
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /// Shorter times would show single commits.
+    /// Shorter intervals would measure single commits.
     private static final long STEP_NANOS = SECOND_NANOS * 9 / 10;
 
     private static final int STEPS = 10;
@@ -21,7 +21,8 @@ final class ApplyRate {
     private @Nullable Object state;
     private long peak;
 
-    /// @param present what has got to `lsn`: a copy of the leader's state came by no log
+    /// @param store the store that is at `lsn`; a new one resets the samples, because a checkpoint
+    ///   did not arrive through the log
     synchronized void add(long nanos, long lsn, Object present) {
         if (!present.equals(state)) {
             state = present;

@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Proves that all members hold the same. Each keeps the digests of its last states. Whoever asks
-/// writes a position into the log, and every member that has passed it writes what it held there,
-/// all in replicated settings; so everybody can compare, and what most hold is right.
+/// Checks that all members hold the same data, like etcd's corruption check.
+///
+/// Each member keeps the digests of its recent states. A check writes a log index to a replicated
+/// setting, and each member responds with its digest at that index in a setting of its own. So
+/// every member can compare them; the majority's digest counts as correct.
 public final class DigestCheck implements Feed.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(DigestCheck.class);
@@ -36,23 +38,23 @@ public final class DigestCheck implements Feed.Listener {
     private final Gateway gateway;
     private final Runnable deviated;
 
-    /// The last states, by log index modulo their number. Guarded by `lock`.
+    /// A ring buffer of recent states, by log index modulo its size. Guarded by `lock`.
     private final long[] indexes = new long[KEPT];
 
     private final long[] digests = new long[KEPT];
     private final Object lock = new Object();
     private long newest;
 
-    // Upkeep's thread only.
+    // The upkeep thread only.
     private long answered;
     private long askedNanos = System.nanoTime();
     private long askedRevision;
 
-    /// Up to where this member's state is known to have been wrong: the log may be applied again
-    /// from before, with questions that were asked then.
+    /// The log index up to which this member's state is already known to have diverged. Earlier
+    /// checks are ignored, because the log may be replayed with them in it.
     private long knownUpTo;
 
-    /// @param deviated what to do once this member is known to hold something else than the others
+    /// @param onDivergence runs when this member is found to differ from the majority
     public DigestCheck(Gateway gateway, Runnable deviated) {
         this.gateway = gateway;
         this.deviated = deviated;
@@ -80,8 +82,9 @@ public final class DigestCheck implements Feed.Listener {
         }
     }
 
-    /// To be called now and then, by one thread that may block on the disk: answers what was asked,
-    /// asks every minute in which something was written, and compares.
+    /// Responds to the current check and compares the digests. On the leader, also starts a check
+    /// every minute in which something was written. Called periodically by one thread, which may
+    /// block on the disk.
     public void look() {
         long question = question();
         if (question != answered) {
@@ -112,7 +115,7 @@ public final class DigestCheck implements Feed.Listener {
         }
     }
 
-    /// Whether this member holds what the others hold; null if that is not known.
+    /// Returns whether this member agrees with the majority; null if that is not known.
     private @Nullable Boolean ownAnswer(long question) {
         var self = gateway.standing().self().name();
         return compare(question).stream()
@@ -137,7 +140,7 @@ public final class DigestCheck implements Feed.Listener {
         return ANSWER + HexFormat.of().toHexDigits(member.number());
     }
 
-    /// What is known of one question.
+    /// Returns each member's result so far for the check at a log index.
     private List<Replica> compare(long question) {
         var answers = new HashMap<Member, String>();
         var counts = new HashMap<String, Integer>();
@@ -165,7 +168,7 @@ public final class DigestCheck implements Feed.Listener {
         return replicas;
     }
 
-    /// Asks all members now, and waits until they have answered, or for `patience`.
+    /// Starts a check now, and waits until all members have responded or the timeout has passed.
     public List<Replica> ask(Duration patience) throws InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
         long question = newest();

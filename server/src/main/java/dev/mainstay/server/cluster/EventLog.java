@@ -22,11 +22,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What has happened to the cluster: written down by whoever leads, in replicated settings
-/// `event.<number>`, so that all nodes know it and no restart forgets it.
+/// The cluster's history: changes of leader, members and settings. The leader writes it to the
+/// replicated settings `event.<number>`, so all nodes have it and it survives restarts.
 ///
-/// Each event has the state that it led to. Whoever leads compares the newest one with what is, and
-/// writes the difference; so nothing is lost with a leader, and nothing told twice.
+/// Each event includes the state that it led to. The leader compares the newest event with the
+/// current state and writes the difference, so a change of leader neither loses nor repeats an
+/// event.
 public final class EventLog {
 
     private static final String PREFIX = "event.";
@@ -38,20 +39,21 @@ public final class EventLog {
     private final LongSupplier silentMillis;
     private final Supplier<LeadershipOffer> offer;
 
-    // What [#sample] has seen; its thread only.
+    // What [#sample] has observed; its thread only.
     private final LeaderHistory succession = new LeaderHistory();
     private long ledTerm;
 
-    /// The log index at which nothing was left to be written; [#look]'s thread only.
+    /// The log index at which nothing was left to record. The thread of [#recordChanges] only.
     private long lookedAt = -1;
 
-    /// Whether an event is on its way. Volatile: ended by the event loop.
+    /// Whether an event is being written. Volatile: cleared by the event loop.
     private volatile boolean isWriting;
 
-    /// A new leader's event whose number an older one took meanwhile. Set by the event loop.
+    /// A new leader's event that must be written again, because an older event took its number.
+    /// Volatile: set by the event loop.
     private volatile @Nullable Event overtaken;
 
-    /// @param silentMillis how long a follower has heard nothing of its leader; -1 if it has none
+    /// @param silentMillis the time since this node last heard from its leader; -1 if it has none
     /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
     public EventLog(Gateway gateway, LongSupplier silentMillis, Supplier<LeadershipOffer> offer) {
         this.gateway = gateway;
@@ -63,8 +65,8 @@ public final class EventLog {
         return System.currentTimeMillis() * 1_000 - EPOCH_MICROS;
     }
 
-    /// To be called many times a second, by one thread: looks who leads, and if this node has begun
-    /// to, writes that down. Does not block.
+    /// Observes who leads, and records an event if this node has become the leader. Called many
+    /// times a second by one thread; never blocks.
     public void sample() {
         var standing = gateway.standing();
         long now = now();
@@ -157,10 +159,10 @@ public final class EventLog {
                 state.settings());
     }
 
-    /// To be called now and then, by one thread that may block on the disk: writes down who has
-    /// joined or left, and what was set.
+    /// Records which members have joined or left, and which settings have changed. Called
+    /// periodically by one thread, which may block on the disk.
     ///
-    /// @param settings the database's own, by name
+    /// @param settings the current cluster-wide SQL settings, by name
     public void look(Map<String, String> settings) {
         var standing = gateway.standing();
         long index = gateway.store().position().index();
@@ -189,7 +191,8 @@ public final class EventLog {
         return voters;
     }
 
-    /// One step from what was written last to what is; null if they are the same.
+    /// Returns one event that brings the recorded state closer to the current one; null if they are
+    /// equal.
     private @Nullable LoggedEvent difference(
             LoggedEvent last, Map<String, String> voters, Map<String, String> settings) {
         for (var voter : voters.entrySet()) {
@@ -220,12 +223,12 @@ public final class EventLog {
         return new Event(now(), kind, member, gateway.standing().term(), detail, null);
     }
 
-    /// What has happened, oldest first. Any thread.
+    /// Returns all events, oldest first. Any thread.
     public List<Event> all() {
         return all(gateway);
     }
 
-    /// The same, for those who only read.
+    /// Like [#all()], for callers that have only a gateway.
     public static List<Event> all(Gateway gateway) {
         try (var view = gateway.store().openReadView()) {
             return view.settings(PREFIX).stream()
@@ -262,8 +265,8 @@ public final class EventLog {
         }
     }
 
-    /// @param isNew whether nobody else may have written this one
-    /// @param decided hears whether it was stored, if that is known
+    /// @param isNew whether the write must fail if the name is taken
+    /// @param decided receives whether the event was stored, if the outcome is known
     private void write(String name, LoggedEvent state, boolean isNew, Consumer<Boolean> decided) {
         isWriting = true;
         put(

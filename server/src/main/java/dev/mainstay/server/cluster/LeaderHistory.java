@@ -3,12 +3,12 @@ package dev.mainstay.server.cluster;
 import dev.mainstay.consensus.LeadershipOffer;
 import dev.mainstay.sql.service.Cluster.LeaderChange;
 
-/// Whom a node has followed, so that it can say how it came to lead. One thread; times are in
-/// microseconds.
+/// Remembers the last two leaders that this node has seen, to describe the change when it becomes
+/// the leader itself. One thread; times are in microseconds.
 final class LeaderHistory {
 
-    /// @param name empty for nobody
-    /// @param heard when it was heard last
+    /// @param name empty if there was no leader
+    /// @param heard when it was last heard from
     /// @param missed when it was found to be gone; 0 if it was not
     private record Leader(String name, long term, long heard, long missed) {}
 
@@ -17,7 +17,9 @@ final class LeaderHistory {
     private Leader last = NOBODY;
     private Leader before = NOBODY;
 
-    /// @param name of this node too, while it takes writes
+    /// Notes that a leader is alive.
+    ///
+    /// @param name may be this node, while it accepts writes
     void follows(String name, long term, long heard, long now) {
         if (term != last.term) {
             stands(now);
@@ -26,19 +28,19 @@ final class LeaderHistory {
         last = new Leader(name, term, heard, 0);
     }
 
-    /// This node stands for election.
+    /// Notes that the leader is gone, because this node is a candidate or a new term has begun.
     void stands(long now) {
         if (last.missed == 0) {
             last = new Leader(last.name, last.term, last.heard, now);
         }
     }
 
-    /// This node has begun to take writes.
+    /// Describes the change of leader, once this node accepts writes.
     ///
-    /// @param served the last term before this one in which a leader is known to have done so
+    /// @param served the last earlier term whose leader is known to have accepted writes
     LeaderChange leads(
             String name, long term, LeadershipOffer offer, long served, long lsn, long now) {
-        // Whoever has passed its place on did not end the time without writes.
+        // A leader that only passed the leadership on did not end the outage.
         boolean isPassedOn =
                 offer.isPassedOn() && last.term == offer.term() - 1 && last.term > served;
         var previous = isPassedOn ? before : last;

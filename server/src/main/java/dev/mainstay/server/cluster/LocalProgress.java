@@ -10,12 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// How far a member is, as it tells others. It is asked the way its sessions are: an older build
-/// answers there with no rows. A newer one may say more at the end.
+/// The progress that a member reports to the others. The request travels like one about sessions,
+/// to which an older build responds with no rows. A newer build may append fields.
 ///
-/// @param flushed the log index up to which it has on disk what it knows to be committed
-/// @param shown what its queries show: less than `applied` while they are paused
-/// @param stalenessMillis of what they show; -1 if nothing is proven
+/// @param flushed the last log index that is on disk and known to be committed
+/// @param shown the position that its queries see: behind `applied` while replay is paused
+/// @param stalenessMillis the staleness of `shown`; -1 if unknown
 record LocalProgress(
         long committed,
         long flushed,
@@ -37,7 +37,7 @@ record LocalProgress(
         return Arrays.equals(question, question());
     }
 
-    /// @param paused where its queries stay, if they do
+    /// @param paused the position at which replay is paused; null if it is not
     static LocalProgress of(
             Gateway gateway, @Nullable Position paused, boolean isCopying, Rate rate) {
         var applied = gateway.store().position();
@@ -67,7 +67,7 @@ record LocalProgress(
         return out.toByteArray();
     }
 
-    /// Null if the member has not answered, or does not know the question.
+    /// Returns null if the member did not answer, or does not know the request.
     static @Nullable LocalProgress decode(byte @Nullable [] told) {
         if (told == null || told.length == 0 || told[0] != MARK) {
             return null;

@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// What a node's log tells of itself: how long it takes, and its files. Any thread.
+/// Reports the latency of each step of a commit, and the log's files. Any thread.
 ///
-/// @param gauges of the log, times in seconds
-/// @param files the directory of its segments
-/// @param commits of this node's sessions, with all steps, on whichever node they are done
+/// @param gauges the log's metrics, with times in seconds
+/// @param files the directory of the log's segments
+/// @param commits the total latency of this node's commits, including the steps on other nodes
 public record LogStatistics(Supplier<Map<String, Double>> gauges, Path files, CommitTimes commits) {
 
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
     private static final double MICROS = 1e6;
 
-    /// Steps by the gauges that measure them, in the order of a commit. `queue`, `write` and `sync`
-    /// are this node's own part of `quorum`; `commit` spans all before it.
+    /// The gauge of each step, in the order of a commit. `queue`, `write` and `sync` are this
+    /// node's own part of `quorum`; `commit` spans all steps before it.
     private static final Map<String, String> STEPS = steps();
 
     private static Map<String, String> steps() {

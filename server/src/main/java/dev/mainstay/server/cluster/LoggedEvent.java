@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// An event with the state that it led to, so that the next leader finds out what has changed
-/// since. Stored as lines `name=value`, of which unknown ones are ignored.
+/// An event with the state that it led to, from which the next leader finds out what has changed
+/// since. Stored as lines of `name=value`; unknown names are ignored.
 ///
-/// @param voters by their full names; the value is what SQL calls them
-/// @param settings those that ALTER DATABASE and ALTER ROLE ALL have set
+/// @param voters from each member's full id to its name in SQL
+/// @param settings what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set
 record LoggedEvent(Event event, Map<String, String> voters, Map<String, String> settings) {
 
     private static final String VOTER = "voter.";
@@ -46,7 +46,7 @@ record LoggedEvent(Event event, Map<String, String> voters, Map<String, String> 
         to.append(name).append('=').append(value.toString().replace('\n', ' ')).append('\n');
     }
 
-    /// What is set otherwise now, in words; null if nothing is.
+    /// Describes how `now` differs from this event's settings; null if they are equal.
     @Nullable String changed(Map<String, String> now) {
         var words = new ArrayList<String>();
         now.forEach((name, value) -> {

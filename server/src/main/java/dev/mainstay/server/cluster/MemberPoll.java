@@ -12,20 +12,20 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// One question to all members at the same time.
+/// Sends one request to several members in parallel.
 public final class MemberPoll {
 
     static final byte[] NO_ANSWER = {};
 
     private MemberPoll() {}
 
-    /// To one member, blocking. It ends by itself if there is no answer.
+    /// Sends a request to one member and blocks for the response, with a timeout of its own.
     @FunctionalInterface
     public interface Way {
         byte[] ask(Member member, byte[] question);
     }
 
-    /// Answers by the members' names, empty from those that do not answer in time.
+    /// Returns the responses by member name; empty for a member that does not answer in time.
     static SortedMap<String, byte[]> ask(
             List<Member> members, Way way, byte[] question, Duration patience)
             throws InterruptedException {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The cluster as SQL shows it, by what the members say of themselves.
+/// Implements SQL's view of the cluster (the `ha.*` views and functions) from the members' own
+/// reports.
 public final class NodeCluster implements Cluster {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeCluster.class);
@@ -34,10 +35,10 @@ public final class NodeCluster implements Cluster {
 
     private final Gateway gateway;
 
-    /// Set once, before anybody asks.
+    /// Volatile: set once at startup, before the first query.
     private volatile Supplier<List<SignOnRule>> rules = List::of;
 
-    /// The same.
+    /// Volatile: set once at startup, before the first query.
     private volatile MemberPoll.Way way = (_, _) -> MemberPoll.NO_ANSWER;
 
     private final PositionHistory past = new PositionHistory();
@@ -61,8 +62,8 @@ public final class NodeCluster implements Cluster {
         this.chronicle = chronicle;
     }
 
-    /// To be called now and then: the more often, the nearer is what [#nodes] says of those that
-    /// lag.
+    /// Samples this node's position. The more often it is called, the more exact is the lag that
+    /// [#nodes] reports.
     public void look() {
         var store = gateway.store();
         var now = store.position();
@@ -76,22 +77,22 @@ public final class NodeCluster implements Cluster {
         return new Position(now.lsn(), now.term(), now.micros() - EPOCH_MICROS);
     }
 
-    /// Whether this member has no vote.
+    /// Returns whether this member has no vote.
     public boolean isReplica() {
         return gateway.membership().isReplica(gateway.standing().self());
     }
 
-    /// By which users are let in.
+    /// Sets the source of `pg_hba_file_rules`.
     public void showRules(Supplier<List<SignOnRule>> shown) {
         rules = shown;
     }
 
-    /// What follows the address in the command that starts a new member.
+    /// Sets the options that follow the address in the command that starts a new member.
     public void joinWith(Supplier<String> options) {
         joinOptions = options;
     }
 
-    /// By which way members' sessions are asked.
+    /// Sets how requests reach the members.
     public void askBy(MemberPoll.Way asked) {
         way = asked;
     }
@@ -186,10 +187,10 @@ public final class NodeCluster implements Cluster {
                 told.rate());
     }
 
-    /// What this member answers to those of [#askBy].
+    /// Returns the handler of the requests that members send through [#setTransport].
     ///
-    /// @param isCopying whether it fetches the leader's state
-    /// @param sessions answers what is asked of them
+    /// @param isCopying whether this node is fetching a checkpoint from the leader
+    /// @param sessions handles the requests about sessions
     public UnaryOperator<byte[]> answers(
             ReplayControl replay, BooleanSupplier isCopying, UnaryOperator<byte[]> sessions) {
         return question ->
@@ -203,7 +204,7 @@ public final class NodeCluster implements Cluster {
                         : sessions.apply(question);
     }
 
-    /// The newest format that a member's running build reads; 0 if the member does not answer.
+    /// Returns the newest format that a member's running build reads; 0 if it does not answer.
     public int runningFormat(Member member) {
         var told = ask(List.of(member), LocalProgress.question()).get(member.id().name());
         var progress = LocalProgress.decode(told);
@@ -246,12 +247,13 @@ public final class NodeCluster implements Cluster {
                 + joinOptions.get();
     }
 
-    /// In this order: a machine that comes back with an empty disk has its address again.
+    /// Removes the member before it announces the new one, so that a machine that returns with an
+    /// empty disk can reuse its address.
     @Override
     public String replace(String name, @Nullable String address) {
         var old = member(name);
         if (name.equals(self())) {
-            // It would end before it has announced the new one.
+            // This node would stop before it had announced the new member.
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
                             "member \"" + name + "\" cannot replace itself")
@@ -264,7 +266,7 @@ public final class NodeCluster implements Cluster {
         return announce(next, isReplica);
     }
 
-    /// @param leaving whose address will be free
+    /// @param leaving a member whose address counts as free
     private void checkAddress(String address, @Nullable Member leaving) {
         try {
             var host = new URI("http://" + address);

@@ -4,8 +4,8 @@ import dev.mainstay.statemachine.mvcc.Position;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Where this node has been: members tell how far they are by log index, and an index means the
-/// same state everywhere. Any thread.
+/// Samples of this node's past positions, which translate another member's log index to an LSN and
+/// a time. An index means the same state on every member. Any thread.
 final class PositionHistory {
 
     private static final int KEPT = 3_600;
@@ -20,8 +20,8 @@ final class PositionHistory {
         }
     }
 
-    /// The LSN that whoever has applied `index` has certainly reached. Null for one that is further
-    /// than this node, or too far back.
+    /// Returns an LSN that a member at `index` has certainly reached; null if the index is ahead of
+    /// this node or older than the samples.
     synchronized @Nullable Long lsn(long index) {
         var reached = seen.floorEntry(index);
         boolean isAhead = seen.isEmpty() || seen.lastKey() < index;
@@ -30,8 +30,8 @@ final class PositionHistory {
                 : (Long) reached.getValue().lsn();
     }
 
-    /// When the first transaction was committed that somebody at `index` may lack, in microseconds
-    /// since 1970; null if there is none.
+    /// Returns the commit time of the first transaction that a member at `index` may lack, in
+    /// microseconds since 1970; null if there is none.
     synchronized @Nullable Long missingSince(long index) {
         var missing = seen.higherEntry(index);
         var reached = seen.floorEntry(index);

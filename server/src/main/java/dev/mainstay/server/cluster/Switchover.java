@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the leadership to another member, and asks again where that fails on the way: a leader may
-/// have given up before the one that it chose was elected, and then anybody may be.
+/// Transfers the leadership to another member, and retries if that fails midway: the leader may
+/// step down before its target is elected, and then any member can win.
 public final class Switchover {
 
     private static final long LOOK_MILLIS = 5;
@@ -17,7 +17,7 @@ public final class Switchover {
     private final Supplier<MemberStatus> standing;
     private final Transfer transfer;
 
-    /// Has the present leader offer its place, to anybody if `heir` is null.
+    /// Asks the current leader to transfer the leadership; to any member if `target` is null.
     @FunctionalInterface
     public interface Transfer {
         void to(@Nullable MemberId heir, Duration patience)
@@ -29,9 +29,9 @@ public final class Switchover {
         this.transfer = transfer;
     }
 
-    /// Answers who leads then; null if that takes longer than `patience`.
+    /// Returns the new leader, or null after the timeout.
     ///
-    /// @param heir null is anybody but the present leader
+    /// @param target null for any member but the current leader
     public @Nullable MemberId run(@Nullable MemberId heir, Duration patience)
             throws LogOperationException, InterruptedException {
         long end = System.nanoTime() + patience.toNanos();
@@ -43,7 +43,7 @@ public final class Switchover {
             if (leader != null) {
                 old = old == null ? leader : old;
                 boolean isWanted = heir == null ? !leader.equals(old) : leader.equals(heir);
-                // This node leads only once it has applied everything of its predecessors.
+                // This node counts as the leader only once it has applied all earlier terms.
                 if (isWanted && (!leader.equals(now.self()) || now.isReady())) {
                     return leader;
                 }

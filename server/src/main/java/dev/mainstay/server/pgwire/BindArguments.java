@@ -7,7 +7,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
 
-/// The values of a Bind message. Reads them only when their types are known.
+/// The parameter values of a Bind message. They are decoded only once their types are known.
 final class BindArguments implements BoundArguments {
 
     private final String portal;
@@ -77,7 +77,7 @@ final class BindArguments implements BoundArguments {
         }
     }
 
-    /// Never the value itself: it may be a secret.
+    /// Returns the error context for a parameter, without its value, which may be a secret.
     private String place(int index, boolean isRead) {
         var name = portal.isEmpty() ? "unnamed portal" : "portal \"" + portal + "\"";
         return name + " parameter $" + (index + 1) + (isRead ? " = '...'" : "");

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hands a cancel request to the node that has the session, as its client would have sent it: a
-/// load balancer may have brought it here.
+/// Forwards a CancelRequest to the node that has the session, because a load balancer may deliver
+/// it to any node.
 public final class CancelForwarder implements PgPort.Elsewhere {
 
     private static final Logger LOG = LoggerFactory.getLogger(CancelForwarder.class);
@@ -28,7 +28,7 @@ public final class CancelForwarder implements PgPort.Elsewhere {
         this.self = self;
     }
 
-    /// The number by which process ids name a node.
+    /// Returns the number that identifies a node within process ids.
     public static int number(MemberId member) {
         return (int) Math.floorMod(member.number(), (long) NODES);
     }

@@ -18,7 +18,8 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Lets users in as the rule for them wants it: by their word, a password, or a certificate.
+/// Authenticates a client by the method of its `pg_hba.conf` rule: trust, password or certificate.
+/// PostgreSQL's counterpart is `auth.c`.
 final class ClientAuthentication {
 
     private static final String DOOR = "sql";
@@ -32,7 +33,7 @@ final class ClientAuthentication {
     private final MessageWriter out;
     private final LoginThrottle attempts;
 
-    /// The name in the certificate that the client has shown.
+    /// The common name in the client's certificate.
     private final @Nullable String shown;
 
     /// See [dev.mainstay.server.security.Tls#endPoint].
@@ -51,9 +52,9 @@ final class ClientAuthentication {
         this.shown = shown;
     }
 
-    /// The role that the client has proven to be.
+    /// Runs the authentication exchange, and returns the client's role.
     ///
-    /// @param rule null if there is none for this guest
+    /// @param rule null if no rule matches the client
     Role enter(Guest guest, @Nullable HbaRule rule, CatalogView catalog) throws IOException {
         var from = guest.address().getHostAddress();
         try {
@@ -155,12 +156,12 @@ final class ClientAuthentication {
         return isExpired ? null : ScramSecret.parse(role.password());
     }
 
-    /// Microseconds since 2000-01-01 UTC.
+    /// Returns the microseconds since 2000-01-01 UTC.
     private static long now() {
         return (System.currentTimeMillis() - 946_684_800_000L) * 1_000;
     }
 
-    /// The password itself, for clients that know no better.
+    /// Asks for the password in clear text and checks it, for clients without SCRAM.
     private boolean saysPassword(@Nullable Role role) throws IOException {
         out.begin('R').putInt(PASSWORD).finish();
         out.flush();

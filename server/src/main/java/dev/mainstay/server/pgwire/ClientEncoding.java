@@ -11,7 +11,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// How texts travel between this client and the server.
+/// A client's `client_encoding`: converts its text to and from bytes.
 record ClientEncoding(String name, Charset charset) {
 
     static final ClientEncoding UTF8 = new ClientEncoding("UTF8", StandardCharsets.UTF_8);
@@ -34,7 +34,7 @@ record ClientEncoding(String name, Charset charset) {
         return decode(bytes, 0, bytes.length);
     }
 
-    /// A text that is a value: it may not have a zero byte.
+    /// Decodes a value, which must not contain a zero byte.
     String decodeValue(byte[] bytes) {
         var text = decode(bytes);
         if (text.indexOf('\0') >= 0) {
@@ -65,13 +65,13 @@ record ClientEncoding(String name, Charset charset) {
                 "invalid byte sequence for encoding \"" + name + "\": " + hex);
     }
 
-    /// As the first byte of UTF-8 tells it.
+    /// Returns the length of a UTF-8 sequence from its first byte.
     private static int characterLength(byte first) {
         int bits = first & 0xFF;
         return bits >= 0xF8 ? 1 : bits >= 0xF0 ? 4 : bits >= 0xE0 ? 3 : bits >= 0xC0 ? 2 : 1;
     }
 
-    /// For messages: what has no equivalent becomes a question mark.
+    /// Encodes a message or a name; a character without an equivalent becomes a question mark.
     byte[] encodeFreely(String text) {
         return text.replace('\0', ' ').getBytes(charset);
     }

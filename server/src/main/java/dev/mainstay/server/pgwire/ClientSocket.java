@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import jdk.net.ExtendedSocketOptions;
 
-/// What a client sends once it has signed on, with the settings that detect a client that is gone:
+/// The input of an authenticated client, with the settings that detect a client that is gone:
 /// `client_connection_check_interval` and `tcp_keepalives_*`.
 ///
 /// Java learns that a peer has closed only by reading. So while a statement runs, another thread
@@ -84,7 +84,7 @@ final class ClientSocket extends InputStream {
         }
     }
 
-    /// Whether the client has closed the connection; waits for a millisecond. Any thread.
+    /// Returns whether the client has closed the connection. Blocks for a millisecond. Any thread.
     boolean isGone() {
         if (!reading.tryLock()) {
             // The connection's thread reads, and sees the end by itself.
@@ -107,7 +107,7 @@ final class ClientSocket extends InputStream {
         }
     }
 
-    /// True at the end of the stream.
+    /// Buffers the available bytes; returns true at the end of the stream.
     private boolean readAhead() throws IOException {
         ahead = ahead.capacity() == 0 ? ByteBuffer.allocate(AHEAD_MAX) : ahead.compact();
         try {
@@ -124,7 +124,7 @@ final class ClientSocket extends InputStream {
         }
     }
 
-    /// Gives the socket the session's keepalive settings; 0 is the system's default.
+    /// Applies the session's keepalive settings to the socket; 0 means the system's default.
     void applyKeepalives(SessionSettings settings) throws IOException {
         if (appliedChanges == settings.changes()) {
             return;

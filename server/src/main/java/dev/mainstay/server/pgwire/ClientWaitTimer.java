@@ -1,10 +1,10 @@
 package dev.mainstay.server.pgwire;
 
-/// Since when a connection waits for its client in the middle of a message or an answer. Written by
-/// the connection's thread, read by any.
+/// Measures how long a connection has been blocked on its client in the middle of reading or
+/// writing a message. Written by the connection's thread, read by any.
 final class ClientWaitTimer {
 
-    /// Of [System#nanoTime]; only of meaning while `isOn`.
+    /// By [System#nanoTime]; valid only while `isOn`.
     private volatile long since;
 
     private volatile boolean isOn;
@@ -18,7 +18,7 @@ final class ClientWaitTimer {
         isOn = false;
     }
 
-    /// 0 while it does not wait.
+    /// Returns the length of the current wait; 0 if there is none.
     long nanos() {
         return isOn ? Math.max(1, System.nanoTime() - since) : 0;
     }

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// COPY's part of the protocol, in which data flows one way only.
+/// The COPY sub-protocol: CopyInResponse, CopyOutResponse, CopyData and CopyDone.
 final class CopyStream {
 
     private CopyStream() {}
@@ -51,7 +51,7 @@ final class CopyStream {
         }
     }
 
-    /// CopyData until CopyDone or CopyFail; their boundaries mean nothing.
+    /// Reads CopyData messages as one stream of bytes, until CopyDone or CopyFail.
     private static final class Source implements CopySource {
 
         private final MessageReader in;
@@ -101,10 +101,10 @@ final class CopyStream {
                             SqlState.QUERY_CANCELED,
                             "COPY from stdin failed: " + in.getText(encoding));
                 }
-                // Clients that wrote ahead may have sent them.
+                // A pipelining client may send Flush and Sync here.
                 case 'H', 'S' -> {}
                 default -> {
-                    // What comes next cannot be told apart any more.
+                    // Message boundaries can no longer be trusted.
                     isLost.set(true);
                     throw MessageReader.violation(
                             String.format(
@@ -114,7 +114,7 @@ final class CopyStream {
         }
     }
 
-    /// One message a write.
+    /// Sends each write as one CopyData message.
     private record Sink(MessageWriter out) implements CopySink {
 
         @Override

@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// ErrorResponse and NoticeResponse: the fields of an error, each with its letter.
+/// Writes ErrorResponse and NoticeResponse messages.
 final class ErrorMessage {
 
     private ErrorMessage() {}
@@ -15,7 +15,7 @@ final class ErrorMessage {
         write(out, 'E', "ERROR", error, encoding);
     }
 
-    /// The connection ends behind it.
+    /// Writes an error after which the connection ends.
     static void fatal(MessageWriter out, SqlException error, ClientEncoding encoding)
             throws IOException {
         write(out, 'E', "FATAL", error, encoding);

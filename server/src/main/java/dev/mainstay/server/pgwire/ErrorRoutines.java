@@ -61,7 +61,7 @@ final class ErrorRoutines {
         return new Rule(state, Pattern.compile(start), routine);
     }
 
-    /// Null for an error that no client is known to recognise by its routine.
+    /// Returns null for an error that no client is known to recognise by its routine.
     static @Nullable String of(SqlException error) {
         for (var rule : RULES) {
             if (rule.state == error.state()

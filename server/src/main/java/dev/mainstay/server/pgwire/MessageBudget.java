@@ -2,7 +2,7 @@ package dev.mainstay.server.pgwire;
 
 import java.util.function.BooleanSupplier;
 
-/// What large messages of all connections may take of the heap. Any thread.
+/// Limits the heap that the large messages of all connections may use. Any thread.
 final class MessageBudget {
 
     private static final int ATTEMPTS = 100;
@@ -15,14 +15,15 @@ final class MessageBudget {
     /// Guarded by `this`.
     private long total;
 
-    /// @param eviction ends a connection that holds room for nothing; false if there is none
+    /// @param eviction closes a stalled connection that holds a reservation; returns false if there
+    ///   is none
     MessageBudget(long messageMax, long totalMax, BooleanSupplier eviction) {
         this.messageMax = messageMax;
         this.totalMax = totalMax;
         this.eviction = eviction;
     }
 
-    /// False if there is no room, also after others had to go.
+    /// Reserves memory; returns false if there is not enough, even after an eviction.
     boolean reserve(long bytes) {
         if (bytes > messageMax) {
             return false;
@@ -31,7 +32,7 @@ final class MessageBudget {
             if (take(bytes)) {
                 return true;
             }
-            // Whoever was ended gives its room back a moment later.
+            // An evicted connection releases its memory a moment later.
             if (i == 0 && !eviction.getAsBoolean()) {
                 return false;
             }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What each message of the client asks of its session.
+/// Decodes each frontend message and calls the session for it.
 final class MessageDispatcher {
 
     private final Session session;
@@ -21,12 +21,12 @@ final class MessageDispatcher {
         this.out = out;
     }
 
-    /// Whether ReadyForQuery follows this message, even if it fails.
+    /// Returns whether ReadyForQuery follows this message, even if it fails.
     static boolean isCycle(int type) {
         return type == 'Q' || type == 'S' || type == 'F';
     }
 
-    /// Answers whether a cycle is over, so that ReadyForQuery is due.
+    /// Handles one message, and returns whether ReadyForQuery is due.
     boolean handle(int type) throws IOException {
         switch (type) {
             case 'Q' -> query();
@@ -51,7 +51,7 @@ final class MessageDispatcher {
         return isCycle(type);
     }
 
-    /// Nothing that follows can be trusted.
+    /// An unknown message type, after which the stream cannot be trusted.
     static final class Unknown extends IOException {
 
         private static final long serialVersionUID = 1;

@@ -8,15 +8,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 
-/// The client's messages: one at a time, then field by field. What a message lacks or has too much
-/// is 08P01.
+/// Reads the client's messages one at a time, then field by field. A message that is too short or
+/// too long for its fields is error 08P01.
 final class MessageReader {
 
     private static final int INITIAL = 8 << 10;
     private static final int KEPT_MAX = 64 << 10;
     private static final int STRANGER_MAX = 4 << 10;
 
-    /// A statement's bytes, its text, and a value in it.
+    /// A message is in memory three times: as bytes, as the statement's text, and as a value in it.
     private static final int COPIES = 3;
 
     private InputStream stream;
@@ -24,21 +24,22 @@ final class MessageReader {
     private final ClientWaitTimer waiting;
     private byte[] buffer = new byte[INITIAL];
 
-    /// What has come and is not yet taken: `next` to `end`. The present message's rest: `at` to
-    /// `limit`.
+    /// Received bytes that are not yet consumed lie from `next` to `end`; the rest of the current
+    /// message from `at` to `limit`.
     private int next;
 
     private int end;
     private int at;
     private int limit;
 
-    /// Of the room, for the present message. Volatile: read by whoever needs room.
+    /// The bytes reserved in the budget for the current message. Volatile: read by connections that
+    /// need memory.
     private volatile int reserved;
 
     private boolean isStreaming;
     private int type;
 
-    /// A stranger may not fill the heap.
+    /// Small until the client is authenticated, so that it cannot fill the heap.
     private int messageMax = STRANGER_MAX;
 
     MessageReader(InputStream stream, MessageBudget room, ClientWaitTimer waiting) {
@@ -47,13 +48,13 @@ final class MessageReader {
         this.room = room;
     }
 
-    /// Whether the client's first byte is this one; it stays where it is.
+    /// Returns whether the client's next byte is `first`, without consuming it.
     boolean beginsWith(int first) throws IOException {
         fill(1);
         return (buffer[next] & 0xFF) == first;
     }
 
-    /// What has come and is not yet taken.
+    /// Consumes and returns all buffered bytes.
     byte[] takeAll() {
         var taken = Arrays.copyOfRange(buffer, next, end);
         next = end;
@@ -64,22 +65,22 @@ final class MessageReader {
         return stream;
     }
 
-    /// From now on the client is read through this.
+    /// Replaces the stream from which the client is read.
     void continueWith(InputStream other) {
         stream = other;
     }
 
-    /// The client is known: its messages may be as long as there is room.
+    /// Lifts the size limit for unauthenticated clients.
     void trust() {
         messageMax = Integer.MAX_VALUE;
     }
 
-    /// Whether the client has sent more than the present message.
+    /// Returns whether bytes beyond the current message are buffered.
     boolean hasMore() {
         return next < end;
     }
 
-    /// The first packet has no type. Answers its length without the length word itself.
+    /// Reads a startup packet, which has no type byte. Returns its length without the length word.
     int packet(int max) throws IOException {
         release();
         fill(4);
@@ -92,11 +93,11 @@ final class MessageReader {
         return length;
     }
 
-    /// Waits for the next message; its type, or -1 if the client has hung up.
+    /// Waits for the next message. Returns its type, or -1 if the client has disconnected.
     int message() throws IOException {
         release();
         if (isStreaming) {
-            // COPY gave up in the middle of it.
+            // A COPY failed in the middle of this message.
             isStreaming = false;
             skip(limit - at);
         }
@@ -133,13 +134,13 @@ final class MessageReader {
         return type;
     }
 
-    /// The type of the present message, also where [#message] refused it.
+    /// Returns the type of the current message, even if [#readMessage] refused it.
     int type() {
         return type;
     }
 
-    /// Begins a message that may be longer than memory, for COPY: its type. [#read] gives it in
-    /// pieces.
+    /// Begins a COPY message, which may be larger than memory, and returns its type. [#read] then
+    /// delivers the body in pieces.
     int stream() throws IOException {
         release();
         fill(5);
@@ -154,7 +155,7 @@ final class MessageReader {
         return type;
     }
 
-    /// A piece of a message that [#stream] began; 0 at its end.
+    /// Reads a piece of the message that [#beginStreaming] began; returns 0 at its end.
     int read(byte[] into, int from, int length) throws IOException {
         int wanted = Math.min(length, limit - at);
         if (wanted == 0) {
@@ -170,7 +171,7 @@ final class MessageReader {
         return given;
     }
 
-    /// Reads the rest of what [#stream] began as an ordinary message.
+    /// Reads the body of the message that [#beginStreaming] began as an ordinary message.
     void collect() throws IOException {
         isStreaming = false;
         if (limit > KEPT_MAX) {
@@ -200,7 +201,7 @@ final class MessageReader {
         limit = next;
     }
 
-    /// The present message is done with.
+    /// Releases the memory of the current message.
     private void release() {
         if (reserved > 0) {
             room.release(reserved);
@@ -219,7 +220,7 @@ final class MessageReader {
         return reserved > 0;
     }
 
-    /// Gives back what a connection that ends in the middle of a message had reserved.
+    /// Releases the reservation of a connection that ends in the middle of a message.
     void close() {
         if (reserved > 0) {
             room.release(reserved);
@@ -304,7 +305,7 @@ final class MessageReader {
         return at == limit;
     }
 
-    /// A string that ends with a zero byte.
+    /// Reads a zero-terminated string.
     String getText(ClientEncoding encoding) {
         int zero = at;
         while (zero < limit && buffer[zero] != 0) {
@@ -318,7 +319,7 @@ final class MessageReader {
         return encoding.decode(buffer, from, zero - from);
     }
 
-    /// The message must have been read to its end.
+    /// Checks that the message was read to its end.
     void finish() {
         if (at != limit) {
             throw violation("invalid message format");

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Messages on their way to the client: collected, and sent when asked or when there are many.
-/// Large pieces are not copied: a message that has one is sent as soon as it is finished.
+/// Buffers messages to the client, and sends them on a flush or when the buffer is full. Large
+/// values are not copied: a message that contains one is sent as soon as it is finished.
 final class MessageWriter {
 
     private static final int INITIAL = 8 << 10;
@@ -27,7 +27,9 @@ final class MessageWriter {
     private long pieceBytes;
     private long sent;
 
-    /// @param at the place in the buffer where it belongs
+    /// A large value that is sent without copying.
+    ///
+    /// @param at its offset in the buffer
     private record Piece(int at, byte[] bytes) {}
 
     MessageWriter(OutputStream stream, ClientWaitTimer waiting) {
@@ -35,12 +37,12 @@ final class MessageWriter {
         this.waiting = waiting;
     }
 
-    /// From now on the client is written to through this.
+    /// Replaces the stream to which messages are written.
     void continueWith(OutputStream other) {
         stream = other;
     }
 
-    /// A message begins; [#finish] ends it.
+    /// Begins a message, which [#finish] ends.
     MessageWriter begin(char type) {
         reserve(5);
         message = end;
@@ -62,7 +64,7 @@ final class MessageWriter {
         }
     }
 
-    /// Forgets a message that was begun and cannot be ended.
+    /// Discards an unfinished message.
     void abandon() {
         if (message >= 0) {
             end = message;
@@ -71,12 +73,12 @@ final class MessageWriter {
         }
     }
 
-    /// A message without a body.
+    /// Writes a message without a body.
     void signal(char type) throws IOException {
         begin(type).finish();
     }
 
-    /// One byte outside of any message.
+    /// Writes one byte outside of any message.
     void raw(char letter) {
         reserve(1);
         buffer[end++] = (byte) letter;
@@ -121,7 +123,7 @@ final class MessageWriter {
         return this;
     }
 
-    /// The array belongs to the message from now on.
+    /// Appends bytes. The caller must not change the array afterwards.
     MessageWriter put(byte[] bytes) {
         if (bytes.length < FULL || message < 0) {
             return put(bytes, 0, bytes.length);
@@ -136,13 +138,13 @@ final class MessageWriter {
         pieceBytes = 0;
     }
 
-    /// A number's decimal digits, with their length in front as a value has it.
+    /// Appends a number as a text value: its length, then its decimal digits.
     MessageWriter putDigits(long value) {
         reserve(24);
         int start = end + 4;
         int at = start + 20;
         long rest = value;
-        // Negative numbers reach further than positive ones.
+        // Work with negative numbers, whose range is larger.
         if (rest > 0) {
             rest = -rest;
         }
@@ -166,12 +168,12 @@ final class MessageWriter {
         }
     }
 
-    /// How many bytes there were in all until now.
+    /// Returns the number of bytes written so far, sent or not.
     long position() {
         return sent + end;
     }
 
-    /// Takes back what came after a position, if it has not been sent.
+    /// Discards everything after a position; returns false if part of it was already sent.
     boolean rewind(long position) {
         if (position < sent) {
             return false;

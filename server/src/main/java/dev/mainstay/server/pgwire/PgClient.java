@@ -18,10 +18,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a session's answers as messages. A broken connection shows as [UncheckedIOException].
+/// Writes a session's results as backend messages. A broken connection shows as
+/// [UncheckedIOException].
 final class PgClient implements SessionClient {
 
-    /// Changes of who may do what.
+    /// The values of `client_min_messages`, in ascending order.
     private static final List<String> SEVERITIES =
             List.of("debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning");
 
@@ -40,8 +41,8 @@ final class PgClient implements SessionClient {
     private Formats texts = Formats.DEFAULT;
     private @Nullable Login login;
 
-    /// @param arrival called when there are notifications
-    /// @param end called when the session shall end
+    /// @param onNotification called when there are notifications
+    /// @param onTerminate called when the session must end
     /// @param idle see [#ifIdle]
     PgClient(MessageReader in, MessageWriter out, Runnable arrival, Runnable end, Executor idle) {
         this.idle = idle;
@@ -60,7 +61,7 @@ final class PgClient implements SessionClient {
         return session;
     }
 
-    /// Whether the client's messages can no longer be told apart.
+    /// Returns whether protocol synchronization is lost.
     boolean isLost() {
         return isLost.get();
     }
@@ -91,7 +92,7 @@ final class PgClient implements SessionClient {
         finish();
     }
 
-    /// Texts depend on settings, which hold still while a statement runs.
+    /// Captures the session's output formats, such as `DateStyle`, for one statement.
     void prepareTexts() {
         if (session != null) {
             texts = session.formats();

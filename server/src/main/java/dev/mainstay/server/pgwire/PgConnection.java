@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's connection, from its first packet to its end. Runs on its own thread.
+/// One client connection, from its startup packet to its end, on a thread of its own. PostgreSQL's
+/// counterpart is a backend's `PostgresMain`.
 final class PgConnection implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PgConnection.class);
@@ -41,24 +42,24 @@ final class PgConnection implements Runnable {
     private final PgClient client;
     private final int key = RANDOM.nextInt();
 
-    /// Held by whoever writes: the connection's thread, but while it waits for the client.
+    /// Guards the output. The connection's thread holds it except while it waits for the client.
     private final ReentrantLock writing = new ReentrantLock();
 
-    /// The client's certificates. Volatile: looked at by another thread.
+    /// The client's certificate chain. Volatile: read by the thread that checks revocations.
     private volatile X509Certificate @Nullable [] shown;
 
     private final long begun = System.nanoTime();
 
-    /// Whether the client was let in. Volatile, like the next: others look.
+    /// Volatile, like the next field: other threads use them.
     private volatile boolean isIn;
 
     private volatile boolean isEnding;
     private long patience;
 
-    /// Volatile: written by the connection's thread when the client is let in, read by the timer.
+    /// Volatile: written by the connection's thread after authentication, read by the timer.
     private volatile @Nullable ClientSocket admitted;
 
-    /// When the timer last found no statement running, or looked for the client.
+    /// When the timer last checked the client, or found no statement running.
     private long checked = begun;
 
     PgConnection(Socket socket, PgPort port, Sessions sessions, MessageBudget room)
@@ -72,7 +73,7 @@ final class PgConnection implements Runnable {
         this.client = new PgClient(in, out, this::notifyLater, this::end, this::ifIdle);
     }
 
-    /// For how long it has kept memory for a client that does nothing; 0 if it does not.
+    /// Returns how long this connection has held reserved memory while its client is stalled, or 0.
     long idleRoomNanos() {
         return in.holdsRoom() ? waiting.nanos() : 0;
     }
@@ -183,15 +184,15 @@ final class PgConnection implements Runnable {
         return role != null && other != null && RoleMemberships.holds(catalog, role, other);
     }
 
-    /// Ends it if its client has taken too long to come in. The socket has no timeout for that:
-    /// once it had one, each later read would take three calls of the system instead of one.
+    /// Closes the connection if authentication takes too long. A socket timeout is not used: once a
+    /// socket has had one, every later read takes three system calls instead of one.
     void endIfLate(long now) {
         if (!isIn && now - begun > ENTRANCE_NANOS) {
             close();
         }
     }
 
-    /// Ends a running statement whose client is gone, looking as often as the session's
+    /// Ends a running statement whose client is gone, checking as often as the session's
     /// `client_connection_check_interval` says. Called by the timer only; never blocks.
     void checkClient(long now) {
         var incoming = admitted;
@@ -213,7 +214,7 @@ final class PgConnection implements Runnable {
         }
     }
 
-    /// Ends it if what its client has shown is taken no more.
+    /// Closes the connection if its client certificate is no longer trusted.
     void look(Tls tls) {
         var chain = shown;
         if (chain != null && !tls.isTrusted(chain)) {
@@ -272,8 +273,8 @@ final class PgConnection implements Runnable {
         }
     }
 
-    /// Notifications, and settings that follow from the node's role, reach an idle client at once:
-    /// by a thread that may wait for it to read. Any thread.
+    /// Sends notifications and changed settings to an idle client at once, on a new thread that may
+    /// block until the client reads. Any thread.
     void notifyLater() {
         Thread.ofVirtual().name("sql-notify").start(this::notifyNow);
     }
@@ -294,7 +295,8 @@ final class PgConnection implements Runnable {
         }
     }
 
-    /// The lock is free only while the client is waited for, and after the end.
+    /// Runs `work` if the session is idle. The lock is free only while the connection waits for the
+    /// client, and after its end.
     private void ifIdle(Runnable work) {
         if (writing.tryLock()) {
             try {
@@ -310,12 +312,12 @@ final class PgConnection implements Runnable {
         }
     }
 
-    /// The node is about to stop: ends if the client is in no transaction. Else it ends after that.
+    /// Ends the connection for a shutdown: now if it is idle, otherwise after its transaction.
     void leaveLater() {
         Thread.ofVirtual()
                 .name("sql-leave")
                 .start(() -> {
-                    // Free only while the client is waited for.
+                    // Free only while the connection waits for the client.
                     writing.lock();
                     try {
                         var session = client.session();
@@ -328,7 +330,7 @@ final class PgConnection implements Runnable {
                 });
     }
 
-    /// Any thread: the session shall end.
+    /// Makes the connection's thread end the session. Any thread.
     private void end() {
         isEnding = true;
         try {
@@ -338,7 +340,7 @@ final class PgConnection implements Runnable {
         }
     }
 
-    /// Any thread: ends even while the client does not read.
+    /// Closes the socket, even if the client is not reading. Any thread.
     void close() {
         try {
             socket.close();
@@ -347,14 +349,14 @@ final class PgConnection implements Runnable {
         }
     }
 
-    /// The cycle of messages and answers, once the client is let in.
+    /// The loop over the messages of an authenticated client.
     private final class Conversation {
 
         private final Session session;
         private final MessageDispatcher messages;
         private final ClientSocket incoming;
 
-        /// After an error everything up to the next Sync is left out.
+        /// After an error, all messages up to the next Sync are skipped.
         private boolean isSkipping;
 
         private Conversation(Session session, ClientSocket incoming) {
@@ -387,7 +389,7 @@ final class PgConnection implements Runnable {
             }
         }
 
-        /// Others may write while the client is waited for.
+        /// Reads the next message. Other threads may write while this one waits.
         private int next() throws IOException {
             if (in.hasMore()) {
                 return in.message();
@@ -431,7 +433,8 @@ final class PgConnection implements Runnable {
 
         private void fail(int type, SqlException error) throws IOException {
             if (isEnding) {
-                // Such an error says why; any other is only how the statement was stopped.
+                // A shutdown error gives the reason; any other is only how the statement was
+                // stopped.
                 throw error.state() == SqlState.ADMIN_SHUTDOWN ? error : ending();
             }
             var explained = session.fail(error);

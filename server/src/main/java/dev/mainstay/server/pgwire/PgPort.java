@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The port for PostgreSQL clients.
+/// Listens for PostgreSQL clients and starts a [PgConnection] for each, like PostgreSQL's
+/// postmaster.
 public final class PgPort implements AutoCloseable {
 
     /// Cancels a session of another node, by its process id and secret key.
@@ -35,17 +36,17 @@ public final class PgPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PgPort.class);
     private static final int BACKLOG = 512;
 
-    /// Those who are not let in yet count too.
+    /// Includes the connections that are not yet authenticated.
     private static final int SOCKETS_MAX = 1_000;
 
-    /// So deeply can statements be nested. Idle threads do not touch it; of 2 MB the system could
-    /// make a huge page, which they would.
+    /// Limits how deeply statements can nest. Idle threads do not touch the memory. It stays below
+    /// 2 MB, where the system could allocate a huge page at the first touch.
     private static final long STACK_BYTES = 1_900 << 10;
 
     private static final long MESSAGE_MAX = 64L << 20;
     private static final long MESSAGES_MAX = 128L << 20;
 
-    /// Others take milliseconds.
+    /// How long a client must stall before it may be evicted. A healthy one takes milliseconds.
     private static final long IDLE_NANOS = 5_000_000_000L;
 
     private static final long FAREWELL_MILLIS = 3_000;
@@ -78,13 +79,13 @@ public final class PgPort implements AutoCloseable {
         return open(host, port, sessions, elsewhere, Door.PLAIN);
     }
 
-    /// Who is let in, and how.
+    /// How clients are authenticated.
     ///
-    /// @param isNear from where users are believed who they are, and need no TLS; others need a
-    ///   password
-    /// @param tls null if there is none
-    /// @param isTlsRequired whether others need TLS
-    /// @param file rules that hold instead of `isNear`, but for TLS; null without
+    /// @param isLocal the addresses that are trusted and need no TLS; all others need a password
+    /// @param tls null if TLS is off
+    /// @param isTlsRequired whether clients that are not local need TLS
+    /// @param file the rules that replace `isLocal` for authentication, but not for TLS; null if
+    ///   there are none
     public record Door(
             Predicate<InetAddress> isNear,
             @Nullable Tls tls,
@@ -110,7 +111,7 @@ public final class PgPort implements AutoCloseable {
             return new Door(PLAIN.isNear, tls, isTlsRequired, file, attempts);
         }
 
-        /// Null if nobody has thought of this guest.
+        /// Returns the rule for a client; null if none matches.
         private @Nullable HbaRule rule(Guest guest) {
             if (file != null) {
                 return file.rules().find(guest);
@@ -165,14 +166,14 @@ public final class PgPort implements AutoCloseable {
                     .stackSize(STACK_BYTES)
                     .start(connection);
         } catch (OutOfMemoryError e) {
-            // There are no more threads. That passes, and must not end the node.
+            // The system is out of threads. That is temporary, and must not halt the node.
             LOG.warn("a SQL client could not connect: {}", e.toString());
             connection.close();
             forget(connection);
         }
     }
 
-    /// Ends the connection that has kept memory longest for a client that neither sends nor reads.
+    /// Closes the connection that has held reserved memory longest for a stalled client.
     private boolean dropIdle() {
         PgConnection longest = null;
         long nanos = IDLE_NANOS;
@@ -195,10 +196,10 @@ public final class PgPort implements AutoCloseable {
         connections.remove(connection);
     }
 
-    /// What those who connect wait for. To be set at once.
+    /// Sets what new connections wait for. Called right after opening.
     ///
-    /// @param start before anything is looked up for them; it may refuse them
-    /// @param vacancy before they hear whether this node leads
+    /// @param startWait runs before authentication, and may refuse the connection
+    /// @param leaderWait runs before the client learns whether this node leads
     public void openAfter(Runnable start, Runnable vacancy) {
         this.start = start;
         this.vacancy = vacancy;
@@ -220,7 +221,7 @@ public final class PgPort implements AutoCloseable {
         return door.attempts;
     }
 
-    /// Ends connections that would not be made today. To be called now and then.
+    /// Closes connections whose client certificate is no longer trusted. Called periodically.
     public void look() {
         var tls = door.tls;
         if (tls != null) {
@@ -244,7 +245,7 @@ public final class PgPort implements AutoCloseable {
         byProcess.remove(processId);
     }
 
-    /// The answer is the same whether or not the key is right: none.
+    /// Handles a CancelRequest. There is no response, whether or not the key is right.
     void cancel(int processId, int key) {
         int node = Sessions.nodeOf(processId);
         if (node != sessions.node()) {
@@ -262,8 +263,8 @@ public final class PgPort implements AutoCloseable {
         sessions.renewLocks();
     }
 
-    /// Ends connections whose clients do not say who they are, or are gone. To be called now and
-    /// then.
+    /// Ends connections whose clients are too slow to authenticate, or are gone. Called
+    /// periodically.
     ///
     /// @param now by [System#nanoTime]
     public void endLate(long now) {
@@ -273,7 +274,7 @@ public final class PgPort implements AutoCloseable {
         }
     }
 
-    /// Tells idle clients whether this node leads now; others hear it after their statement.
+    /// Tells idle clients whether this node leads now. Busy clients learn it after their statement.
     public void announceRole() {
         sessions.followRole();
         connections.forEach(PgConnection::notifyLater);
@@ -283,7 +284,8 @@ public final class PgPort implements AutoCloseable {
         return isDraining;
     }
 
-    /// Lets nobody in any more and clients finish their transactions, for as long as `patience`.
+    /// Stops accepting connections, and waits up to the timeout for clients to finish their
+    /// transactions.
     public void drain(Duration patience) {
         isDraining = true;
         closeServer();
@@ -311,7 +313,7 @@ public final class PgPort implements AutoCloseable {
         }
     }
 
-    /// Tells clients that the node stops, and leaves them a moment to hear it.
+    /// Terminates all sessions, and gives their clients a moment to read the error.
     @Override
     public void close() {
         closeServer();

@@ -9,10 +9,10 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/// Encrypts a client's connection where the client asks for it.
+/// Switches a client's connection to TLS, after SSLRequest or by direct negotiation.
 final class PgTls {
 
-    /// The first byte of a client that speaks TLS at once.
+    /// The first byte of a direct TLS handshake.
     static final int HANDSHAKE = 0x16;
 
     private static final String PROTOCOL = "postgresql";
@@ -34,18 +34,18 @@ final class PgTls {
         return secured != null;
     }
 
-    /// Whether the client may go on with TLS.
+    /// Returns whether TLS is configured and not yet in use.
     boolean canBegin() {
         return tls != null && secured == null;
     }
 
-    /// After the answer to SSLRequest.
+    /// Runs the handshake after the response to SSLRequest.
     void begin() throws IOException {
         secure(null);
     }
 
-    /// For a client that does not ask first. It must say that it wants PostgreSQL: other protocols'
-    /// clients could be tricked into speaking to this port.
+    /// Runs a direct handshake, without SSLRequest. The client must name PostgreSQL by ALPN,
+    /// because clients of other protocols could be tricked into connecting to this port.
     void beginAtOnce() throws IOException {
         var secure = secure(new ByteArrayInputStream(in.takeAll()));
         if (!PROTOCOL.equals(secure.getApplicationProtocol())) {
@@ -69,7 +69,7 @@ final class PgTls {
         return secure;
     }
 
-    /// What the client has shown; null if nothing.
+    /// Returns the client's certificate chain; null if it sent none.
     X509Certificate @Nullable [] shown() {
         return secured == null ? null : Tls.shown(secured.getSession());
     }
@@ -79,7 +79,7 @@ final class PgTls {
         return secured == null ? null : Tls.endPoint(secured.getSession());
     }
 
-    /// Tells the client that nothing more comes.
+    /// Shuts TLS down, so that the client sees a clean end.
     void end() throws IOException {
         if (secured != null) {
             secured.close();

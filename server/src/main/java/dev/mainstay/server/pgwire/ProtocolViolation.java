@@ -3,8 +3,8 @@ package dev.mainstay.server.pgwire;
 import java.io.IOException;
 import java.io.Serial;
 
-/// The client does not speak the protocol: nothing that follows can be understood, so the
-/// connection ends without an answer, as PostgreSQL ends it.
+/// The client has broken the protocol so that nothing further can be understood. The connection
+/// ends without a response, as in PostgreSQL.
 class ProtocolViolation extends IOException {
 
     @Serial private static final long serialVersionUID = 1;

@@ -6,7 +6,8 @@ import dev.mainstay.sql.catalog.RoleMembership;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 
-/// Who belongs to which role, directly or not; superusers only where they were put.
+/// Checks direct and indirect role membership, for `+role` in `pg_hba.conf`. A superuser counts
+/// only where it was granted the role.
 final class RoleMemberships {
 
     private RoleMemberships() {}

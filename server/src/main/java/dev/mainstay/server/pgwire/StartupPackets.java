@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The first packets of a connection: what the client wants, before anybody knows who it is.
+/// Reads the first packets of a connection, before authentication: SSLRequest, GSSENCRequest,
+/// CancelRequest and StartupMessage.
 sealed interface StartupPackets {
 
     /// @param parameters by name, in the client's order; without those of the protocol itself
@@ -25,7 +26,7 @@ sealed interface StartupPackets {
     int SSL = 80_877_103;
     int GSSENC = 80_877_104;
 
-    /// Null if the client hangs up, or only looked whether there is a server.
+    /// Negotiates encryption and returns the client's request; null for a malformed CancelRequest.
     static @Nullable StartupPackets read(MessageReader in, MessageWriter out, PgTls encryption)
             throws IOException {
         if (encryption.canBegin() && in.beginsWith(PgTls.HANDSHAKE)) {
@@ -94,7 +95,7 @@ sealed interface StartupPackets {
         return new Open(user, database == null || database.isEmpty() ? user : database, parameters);
     }
 
-    /// Clients of protocol 2 know errors as one text only.
+    /// Refuses a client of protocol 2, which expects an error as a single string.
     private static void refuseOld(MessageWriter out, int version) throws IOException {
         var text =
                 "EFATAL:  unsupported frontend protocol "
@@ -137,7 +138,8 @@ sealed interface StartupPackets {
         return parameters;
     }
 
-    /// `-c name=value` and `--name=value`, separated by blanks that a backslash can escape.
+    /// Parses `options`: `-c name=value` and `--name=value`, separated by blanks that a backslash
+    /// can escape.
     static Map<String, String> options(String text) {
         var found = new LinkedHashMap<String, String>();
         var words = words(text);
@@ -185,7 +187,7 @@ sealed interface StartupPackets {
         return words;
     }
 
-    /// NegotiateProtocolVersion: the newest version that is spoken here, and options unknown here.
+    /// Sends NegotiateProtocolVersion with the newest supported version and the unknown options.
     private static void negotiate(MessageWriter out, List<String> unknown) throws IOException {
         out.begin('v').putInt(VERSION).putInt(unknown.size());
         for (var name : unknown) {

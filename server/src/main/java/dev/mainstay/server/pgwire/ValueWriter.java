@@ -70,7 +70,7 @@ final class ValueWriter {
         out.putInt(bytes.length).put(bytes);
     }
 
-    /// Whether its text is just its digits.
+    /// Returns whether a type's text form is just its decimal digits.
     private static boolean isWhole(PgType type) {
         return switch (type.oid()) {
             case 20, 21, 23, 26 -> true;

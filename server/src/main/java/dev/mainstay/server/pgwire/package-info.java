@@ -1,8 +1,8 @@
-/// PostgreSQL's protocol 3 on a TCP port: bytes to and from `sql.session`. Any PostgreSQL client
-/// can speak to it.
+/// PostgreSQL's wire protocol, version 3: translates between a TCP port and `sql.session`.
 ///
-/// One thread per connection, which reads, runs and answers in turn; [PgPort] opens them. No
-/// virtual ones: those that compute would keep the others out.
+/// [PgPort] accepts connections. Each [PgConnection] has one thread that reads a message, runs it
+/// through [MessageDispatcher] and writes the results through [PgClient]. The threads are platform
+/// threads, because virtual threads that compute would starve the others.
 @NullMarked
 package dev.mainstay.server.pgwire;
 

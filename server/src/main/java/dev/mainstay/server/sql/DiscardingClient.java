@@ -8,7 +8,7 @@ import dev.mainstay.sql.session.SessionClient;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A client for statements whose success is all that counts.
+/// A client that discards all results, for the statements that the node runs by itself.
 final class DiscardingClient implements SessionClient {
 
     @Override
@@ -40,7 +40,7 @@ final class DiscardingClient implements SessionClient {
         return 0;
     }
 
-    /// Nothing ever leaves.
+    /// Always succeeds, because nothing is ever sent.
     @Override
     public boolean rewind(long position) {
         return true;

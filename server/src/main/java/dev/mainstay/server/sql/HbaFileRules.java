@@ -8,12 +8,12 @@ import dev.mainstay.sql.service.Cluster.SignOnRule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for signing on as SQL shows them.
+/// Converts the rules of `pg_hba.conf` to the rows of `pg_hba_file_rules`.
 final class HbaFileRules {
 
     private HbaFileRules() {}
 
-    /// @param file null where the standard rules hold
+    /// @param file null if the default rules apply
     static List<SignOnRule> of(@Nullable HbaFile file) {
         var rules = file == null ? HbaRules.STANDARD : file.written();
         return rules.rows().stream().map(HbaFileRules::shown).toList();

@@ -14,15 +14,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// SQL's roles for the key-value API: reads them in the store, and changes them by statements.
+/// Presents SQL's roles to the etcd API as users: reads them from the store, and changes them by
+/// running SQL statements.
 public final class SqlAccounts implements SqlUsers {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlAccounts.class);
 
-    /// From microseconds since 2000.
+    /// PostgreSQL's epoch, 2000-01-01, in Unix milliseconds.
     private static final long MILLIS_BEFORE_2000 = 946_684_800_000L;
 
-    /// Null until SQL has begun. Volatile: written once, by the thread that starts the node.
+    /// Null until SQL has started. Volatile: written once, by the thread that starts the node.
     private volatile @Nullable Sessions sessions;
 
     void open(Sessions sessions) {
@@ -109,7 +110,7 @@ public final class SqlAccounts implements SqlUsers {
         return secret.isEmpty() ? "" : " PASSWORD '" + secret + "'";
     }
 
-    /// Wherever the leader is.
+    /// Runs a statement as the superuser, routed to the leader.
     private void run(String statement) throws Refused {
         var running = running();
         try {

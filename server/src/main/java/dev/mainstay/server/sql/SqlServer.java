@@ -44,23 +44,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// SQL on a node: the engine over the gateway, the port before it, and the upkeep that the leader
-/// owes to tables.
+/// The SQL side of a node: connects the engine to the gateway and to the PostgreSQL port, and runs
+/// SQL's background work.
 public final class SqlServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlServer.class);
     private static final int SESSIONS_MAX = 500;
 
-    /// With other members that are asked about their sessions.
+    /// How long to wait for another member's answer about its sessions.
     private static final long PATIENCE_MILLIS = 1_000;
 
-    /// How much longer than a piece of what a dropped table left the others have the log for
-    /// themselves.
+    /// After deleting one batch of a dropped table, pause this many times as long, so that other
+    /// writers get the log.
     private static final int PAUSE_SHARE = 3;
 
     private static final long TIDYING_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
-    /// Nobody writes meanwhile.
+    /// How long a switchover may hold back lock requests. No transaction writes meanwhile.
     private static final Duration HOLD_BACK = Duration.ofMillis(700);
 
     private final Gateway gateway;
@@ -76,15 +76,15 @@ public final class SqlServer implements AutoCloseable {
     private final LeaderWait vacancy;
     private final @Nullable HbaFile rules;
 
-    /// In which this node led when somebody looked last, or 0. One timer's thread only.
+    /// The term in which this node led at the last [#tick], or 0. Timer thread only.
     private long term;
 
-    /// Whether this node has checked the catalog. The thread of [#look] only.
+    /// Whether this node has checked the catalog. The thread of [#runUpkeep] only.
     private boolean isCatalogChecked;
 
     private final IndexUpgrade indexUpgrade;
 
-    /// The thread that last ran [#indexUpgrade]. The thread of [#look] only.
+    /// The thread that last ran [#indexUpgrade]. The thread of [#runUpkeep] only.
     private @Nullable Thread indexBuilder;
 
     private SqlServer(
@@ -115,16 +115,16 @@ public final class SqlServer implements AutoCloseable {
         indexUpgrade = new IndexUpgrade(database, sessions, new DiscardingClient());
     }
 
-    /// What sessions of nodes that do not lead need of the one that does.
+    /// What SQL needs from the rest of the node, besides the gateway.
     ///
-    /// @param link to the leader, while that is another node
-    /// @param desk for the others, while it is this one
+    /// @param link the client side of requests to the leader
+    /// @param remoteSessions serves the other nodes' requests
     /// @param commitAwaited see [dev.mainstay.consensus.ReplicatedLog#commitAwaited]
     /// @param silentMillis see [dev.mainstay.consensus.ReplicatedLog#leaderSilentMillis]
     /// @param offer see [dev.mainstay.consensus.ReplicatedLog#offer]
     /// @param renew see [dev.mainstay.consensus.ReplicatedLog#renew]
-    /// @param isCopying whether this node fetches the state of the leader
-    /// @param gauges of the log
+    /// @param isCopying whether this node is fetching a checkpoint from the leader
+    /// @param gauges the log's metrics
     public record Ties(
             LeaderLink link,
             RemoteSessionService desk,
@@ -234,7 +234,8 @@ public final class SqlServer implements AutoCloseable {
                         doorkeeper.attempts()));
     }
 
-    /// To be called often: idle clients hear soon that this node leads, or no longer. Never blocks.
+    /// Does the frequent, non-blocking work: notices a change of leader, renews lock leases, checks
+    /// client timeouts, and tells idle clients when this node's role has changed.
     public void announce() {
         vacancy.look();
         chronicle.sample();
@@ -253,12 +254,12 @@ public final class SqlServer implements AutoCloseable {
         SqlWarmup.run(sessions, isEnding);
     }
 
-    /// Ends connections of those who would not be let in today.
+    /// Closes connections whose client certificate is no longer trusted.
     public void lookAtGuests() {
         port.look();
     }
 
-    /// To be called now and then, by one thread that may block.
+    /// Does the periodic work that may block. Called by one thread at a time.
     public void look() {
         if (rules != null) {
             rules.look();
@@ -288,7 +289,7 @@ public final class SqlServer implements AutoCloseable {
 
     private void oversee() {
         try {
-            // Before anything that may fail.
+            // First, because the later steps may fail.
             database.replay().look();
             long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
             database.replay().delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
@@ -301,7 +302,7 @@ public final class SqlServer implements AutoCloseable {
         }
     }
 
-    /// Once is enough when no member is left that can damage the catalog.
+    /// Repairs the catalog once, as soon as no member runs an old build that can damage it.
     private void repairCatalog() {
         if (!isCatalogChecked && formats.allows(Feature.FENCED_LOCKS)) {
             SqlEngine.repair(database, new CatalogStore()).forEach(LOG::warn);
@@ -352,7 +353,7 @@ public final class SqlServer implements AutoCloseable {
         }
     }
 
-    /// What ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
+    /// Returns what ALTER SYSTEM, ALTER DATABASE and ALTER ROLE ALL have set.
     private Map<String, String> settings() {
         var settings = new TreeMap<String, String>();
         for (var object : sessions.look().objects()) {
@@ -380,7 +381,8 @@ public final class SqlServer implements AutoCloseable {
         return release;
     }
 
-    /// To be called once another node leads: transactions that are under way may still end.
+    /// Lets open transactions finish before a shutdown. Called after the leadership was
+    /// transferred.
     public void drain() {
         port.drain(sessions.drainTimeout());
     }

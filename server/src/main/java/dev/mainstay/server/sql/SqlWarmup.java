@@ -11,9 +11,9 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A short session of the node's own after each start. By it the node gets its proof that it has
-/// what the others have, reads the catalog, and loads the code of a statement. Otherwise the first
-/// clients would wait for that, and those are often whoever has just lost another node.
+/// Runs a short internal session after each start. It proves that the node has caught up, reads the
+/// catalog, and loads the classes that statements need. Otherwise the first clients would wait for
+/// all that, often just after they have lost another node.
 final class SqlWarmup {
 
     private static final Logger LOG = LoggerFactory.getLogger(SqlWarmup.class);
@@ -28,7 +28,7 @@ final class SqlWarmup {
 
     private SqlWarmup() {}
 
-    /// Blocks until it went well: without a leader that may take some seconds.
+    /// Retries until the statements succeed, which may take seconds while there is no leader.
     static void run(Sessions sessions, BooleanSupplier isEnding) {
         boolean isDone = false;
         while (!isDone && !isEnding.getAsBoolean()) {

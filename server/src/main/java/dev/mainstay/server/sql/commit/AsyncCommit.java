@@ -11,10 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// A commit that returned before a majority had it. Written as a line of fields, to which further
-/// ones may be added.
+/// A commit that was acknowledged before a majority had it (`synchronous_commit = off`). Stored as
+/// one line of tab-separated fields; later builds may append fields.
 ///
-/// @param micros when that was, since 1970
+/// @param micros the time of the acknowledgement, since 1970
 record AsyncCommit(Author author, long micros, Commit command) {
 
     private static final int FIELDS = 5;
@@ -38,7 +38,7 @@ record AsyncCommit(Author author, long micros, Commit command) {
         return URLEncoder.encode(name, StandardCharsets.UTF_8);
     }
 
-    /// Null for a line that was not written to its end.
+    /// Parses a line; returns null if the line is incomplete.
     static @Nullable AsyncCommit read(String line) {
         var fields = line.split(BETWEEN, -1);
         if (fields.length < FIELDS) {

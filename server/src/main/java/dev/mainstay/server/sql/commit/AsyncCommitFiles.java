@@ -12,25 +12,25 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// What this node has promised, in files that the end of the process leaves behind. They are not
-/// forced to the disk: promises are for those who can bear a loss. Any thread.
+/// Records this node's undecided asynchronous commits in files that survive the process. The files
+/// are not synced, because asynchronous commits may be lost anyway. Any thread.
 final class AsyncCommitFiles implements AutoCloseable {
 
     private static final long PART_BYTES = 4 << 20;
 
     private final Path directory;
 
-    /// Of earlier lives.
+    /// The files of earlier runs of the process.
     private final List<Path> past = new ArrayList<>();
 
-    /// Guarded by `this`, as the next ones.
+    /// Guarded by `this`, like the next two fields.
     private final List<Part> parts = new ArrayList<>();
 
     private @Nullable Part current;
 
     private int number;
 
-    /// A file, and how many of its promises are open.
+    /// One file, and how many of its commits are undecided.
     static final class Part {
 
         private final Path path;
@@ -47,7 +47,7 @@ final class AsyncCommitFiles implements AutoCloseable {
         this.directory = directory;
     }
 
-    /// Those of earlier lives, until they are forgotten. Before the first one of this life.
+    /// Reads the commits of earlier runs. Must be called before the first [#add].
     synchronized List<AsyncCommit> readPast() throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -77,7 +77,7 @@ final class AsyncCommitFiles implements AutoCloseable {
         past.clear();
     }
 
-    /// Answers where it is, for [#end].
+    /// Appends a commit, and returns its file for [#markDecided].
     synchronized Part add(AsyncCommit promise) throws IOException {
         var part = current;
         if (part == null || part.channel.position() > PART_BYTES) {
@@ -105,12 +105,13 @@ final class AsyncCommitFiles implements AutoCloseable {
         return part;
     }
 
-    /// Nobody needs to remember one of its promises any more. Never waits: somebody may be writing.
+    /// Notes that one commit of a file is no longer needed. Takes no lock, so that it never waits
+    /// for a write.
     static void end(Part part) {
         part.open.decrementAndGet();
     }
 
-    /// Deletes files of which nothing is needed.
+    /// Deletes the files whose commits are all decided.
     synchronized void tidy() throws IOException {
         for (var part : List.copyOf(parts)) {
             if (part.open.get() == 0) {
@@ -122,7 +123,7 @@ final class AsyncCommitFiles implements AutoCloseable {
         }
     }
 
-    /// What is open stays for the next life.
+    /// Closes the files. Those with undecided commits stay for the next run.
     @Override
     public synchronized void close() throws IOException {
         tidy();

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Commits that this node answers before a majority has them, and what became of them. Those that a
-/// change of leader took are written down where all nodes see them: [LostCommits]. Also after the
-/// end of this process, once it runs again. Any thread.
+/// Tracks the commits that this node acknowledged before a majority had them, until their outcome
+/// is known, also across a restart. Commits that a change of leader lost are recorded in
+/// [LostCommits], where all nodes see them. Any thread.
 public final class AsyncCommitTracker implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(AsyncCommitTracker.class);
@@ -35,23 +35,23 @@ public final class AsyncCommitTracker implements AutoCloseable {
     private final Gateway gateway;
     private final AsyncCommitFiles files;
 
-    /// Nobody has said yet what became of them: [#look] asks again.
+    /// Commits with an unknown outcome, which [#runUpkeep] resolves.
     private final Queue<Open> doubtful = new ConcurrentLinkedQueue<>();
 
     private final Queue<Open> lost = new ConcurrentLinkedQueue<>();
 
-    /// How many promises of earlier lives are still to be looked after.
+    /// How many commits of earlier runs are still unresolved.
     private final AtomicInteger past;
 
-    /// @param part null for one of an earlier life
-    /// @param over hears what became of it
+    /// @param file null for a commit of an earlier run
+    /// @param onDecided receives the final status
     record Open(
             AsyncCommit promise,
             AsyncCommitFiles.@Nullable Part part,
             Consumer<TransactionStatus> over,
             boolean isCertain) {}
 
-    /// @param directory for what must outlive the process
+    /// @param directory where undecided commits are recorded
     public AsyncCommitTracker(Gateway gateway, Path directory) throws IOException {
         this.gateway = gateway;
         files = new AsyncCommitFiles(directory);
@@ -60,10 +60,11 @@ public final class AsyncCommitTracker implements AutoCloseable {
         past = new AtomicInteger(promises.size());
     }
 
-    /// Answers null once the command has its place in this leader's log, then `over` hears the
-    /// rest; or what became of it, if that is known before.
+    /// Proposes a commit. Returns null as soon as the command is in this leader's log; `onDecided`
+    /// then receives the final status. Returns the outcome instead if it is known first, or if the
+    /// commit had to wait for it.
     ///
-    /// @param isSame whether this node has led since the command was made
+    /// @param isSameTerm whether this node has led since the command was created
     @Nullable Outcome write(
             Commit command,
             Author author,
@@ -123,7 +124,8 @@ public final class AsyncCommitTracker implements AutoCloseable {
         }
     }
 
-    /// To be called now and then, by one thread that may block.
+    /// Resolves commits in doubt, records lost ones and deletes old files. Called periodically by
+    /// one thread, which may block.
     public void look() {
         try {
             if (gateway.standing().leader() != null) {
@@ -141,7 +143,8 @@ public final class AsyncCommitTracker implements AutoCloseable {
         }
     }
 
-    /// Whoever is asked about makes up its mind: what has not been committed never will be.
+    /// Sends `VoidTxn` for each commit in doubt. That decides it: if it has not committed yet, it
+    /// never will.
     private void ask() {
         for (var open = doubtful.poll(); open != null; open = doubtful.poll()) {
             var asked = open;

@@ -4,8 +4,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One answer for the thread that has made this and waits for it; given once, on any thread. A
-/// queue for it would cost two locks, and each statement waits at least once.
+/// A single result that any thread delivers to the thread that created this object. A blocking
+/// queue would cost two locks, and every statement waits at least once.
 final class BlockingReply<T> implements Consumer<T> {
 
     private static final long CHECK_NANOS = 25_000_000;
@@ -31,7 +31,7 @@ final class BlockingReply<T> implements Consumer<T> {
         return given;
     }
 
-    /// As [#take()], but `check` may throw now and then while there is no answer.
+    /// Like [#take()], but runs `check`, which may throw, every 25 ms while it waits.
     T take(Runnable check) throws InterruptedException {
         var given = value;
         while (given == null) {

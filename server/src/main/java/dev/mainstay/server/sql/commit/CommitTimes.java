@@ -2,12 +2,12 @@ package dev.mainstay.server.sql.commit;
 
 import dev.mainstay.consensus.RecentTimes;
 
-/// How long the last commits of this node's SQL sessions have taken. Any thread.
+/// The latencies of the recent commits of this node's SQL sessions. Any thread.
 public final class CommitTimes {
 
-    /// From the proposal until this node showed them.
+    /// From the proposal until this node had applied the commit.
     public final RecentTimes commit = new RecentTimes();
 
-    /// What some of them waited after that, for more members than the majority.
+    /// The additional wait for synchronous standbys.
     public final RecentTimes extraSync = new RecentTimes();
 }

@@ -9,7 +9,7 @@ import dev.mainstay.sql.txn.ReplicatedStore.Answer;
 import dev.mainstay.statemachine.command.TxnId;
 import dev.mainstay.statemachine.command.Verdict;
 
-/// What became of a command, in SQL's words.
+/// Translates the outcome of a command to SQL's result or error.
 final class CommitVerdicts {
 
     private CommitVerdicts() {}
@@ -23,7 +23,7 @@ final class CommitVerdicts {
         };
     }
 
-    /// A part that is lost ends the transaction: without it the commit would fail.
+    /// Throws unless a part of a large transaction was stored: without it the commit would fail.
     static void staged(Outcome outcome) {
         boolean isStored =
                 outcome instanceof Outcome.Applied(_, _, var result)
@@ -96,7 +96,8 @@ final class CommitVerdicts {
                 .withDetail(reason);
     }
 
-    /// Never 40001: whoever tries again might do it twice.
+    /// Returns the error for an unknown outcome. It is never 40001, because a client that retries
+    /// might commit twice.
     static SqlException unknown(TxnId id) {
         return new SqlException(
                         SqlState.TRANSACTION_RESOLUTION_UNKNOWN,

@@ -35,13 +35,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One database as its [Gateway] shows it, in the blocking form that SQL needs.
+/// Implements SQL's blocking [ReplicatedStore] on top of the asynchronous [Gateway].
 public final class GatewayStore implements ReplicatedStore {
 
     private static final long RETRY_NANOS = 5_000_000;
     private static final long LOOK_NANOS = 1_000_000;
 
-    /// Half of the shortest time that libpq gives a host.
+    /// Half of libpq's shortest `connect_timeout`.
     private static final long GUEST_NANOS = 1_000_000_000;
 
     private static final long CATCH_UP_NANOS = 500_000_000;
@@ -64,7 +64,7 @@ public final class GatewayStore implements ReplicatedStore {
     private final LockRecovery recovery;
     private final ReplayControl replay = new ReplayControl(this::open, this::mustGoOn);
 
-    /// @param link to the SQL of whoever leads
+    /// @param link carries requests to the leader
     /// @param timeout how long a statement waits for a leader or a majority
     public GatewayStore(
             Gateway gateway,
@@ -83,7 +83,8 @@ public final class GatewayStore implements ReplicatedStore {
         link.attach(recovery::known);
     }
 
-    /// What queries stay at takes the space of what has changed since.
+    /// Returns whether a paused or delayed replay must resume. A full disk is one reason: the old
+    /// view keeps the space of everything that has changed since.
     private boolean mustGoOn() {
         return term() != 0 || gateway.isDiskFull() || gateway.isDeviant();
     }
@@ -143,7 +144,7 @@ public final class GatewayStore implements ReplicatedStore {
         try {
             await(ready -> gateway.whenStrict(System.nanoTime() + CATCH_UP_NANOS, ready));
         } catch (SqlException _) {
-            // The caller makes do with what this node has.
+            // The caller uses this node's current state.
         }
     }
 
@@ -157,7 +158,8 @@ public final class GatewayStore implements ReplicatedStore {
         }
     }
 
-    /// Waiting would be in vain, and keep the client from the nodes that serve.
+    /// Fails at once on a leader that is cut off: waiting would be useless, and would keep the
+    /// client from trying other nodes.
     private void checkReach() {
         if (gateway.isCutOff()) {
             throw unavailable(
@@ -221,8 +223,8 @@ public final class GatewayStore implements ReplicatedStore {
         return gateway.store().openReadView();
     }
 
-    /// For whoever connects. Drivers try one host after the other: a node that is starting must not
-    /// keep them from those that serve.
+    /// Refuses a new connection after a short wait if this node is still starting. Drivers try one
+    /// host after the other, and a starting node must not keep them from the hosts that serve.
     public void admit() {
         if (gateway.isStarting()
                 && !gateway.standing().isLeader()
@@ -257,7 +259,8 @@ public final class GatewayStore implements ReplicatedStore {
         return gateway.store().sizeOf(from, to);
     }
 
-    /// Waits for the number that the log gives to this node's life, which begins its ids.
+    /// Returns a new transaction id. After a start, waits until the log has assigned this node's
+    /// incarnation number, with which its ids begin.
     @Override
     public long newId() {
         long deadline = deadline();
@@ -329,7 +332,7 @@ public final class GatewayStore implements ReplicatedStore {
         times.extraSync.add(nanos);
     }
 
-    /// How far this member is, for others whose commits wait for it.
+    /// Returns this member's progress, for other nodes whose commits wait for it.
     public MemberProgress progress(long flushed, long applied) {
         var reached = StandbyWait.own(gateway, flushed, applied);
         var shown = replay.position();
@@ -338,7 +341,7 @@ public final class GatewayStore implements ReplicatedStore {
                 : new MemberProgress(reached.flushed(), Math.min(reached.applied(), shown.index()));
     }
 
-    /// [LockOwner.LostException] once it is this node.
+    /// Waits until a leader is known. Throws [LockOwner.LostException] if it is this node.
     private Member awaitLeader() {
         long deadline = deadline();
         while (true) {
@@ -405,7 +408,8 @@ public final class GatewayStore implements ReplicatedStore {
         return answer(id, outcome);
     }
 
-    /// Sends the parts of a large one side by side, a few at a time: all clients share one queue.
+    /// Sends the parts of a large transaction, only a few at a time, because all clients share one
+    /// queue.
     private void stage(List<Command> parts, Effects effects) {
         var outcomes = new ArrayBlockingQueue<Outcome>(PARTS_IN_FLIGHT);
         int sent = 0;
@@ -439,7 +443,7 @@ public final class GatewayStore implements ReplicatedStore {
         }
     }
 
-    /// Whoever is sent away now does not know what became of it.
+    /// Waits for the commit's outcome. A session that is interrupted now gets "outcome unknown".
     private static Outcome last(BlockingReply<Outcome> decided, TxnId id) {
         try {
             return decided.take();

@@ -13,24 +13,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// States of the leader, for those to whom this node's own is too old. Any thread.
+/// Opens views on the leader for bounded reads when this node's own state is too stale. Any thread.
 final class LeaderViews {
 
     private final Gateway gateway;
     private final LeaderLink link;
     private final Supplier<Member> leader;
 
-    /// The newest position that was shown: nobody shall see an older state after it.
+    /// The newest LSN that was read from the leader. Later reads must not see an older state.
     private final AtomicLong shown = new AtomicLong();
 
-    /// @param leader waits for it; [LostException] if it is this node
+    /// @param leader waits for a leader; throws [LostException] if it is this node
     LeaderViews(Gateway gateway, LeaderLink link, Supplier<Member> leader) {
         this.gateway = gateway;
         this.link = link;
         this.leader = leader;
     }
 
-    /// Null if this node's own will do, or nothing better is to be had.
+    /// Returns a view on the leader, or null if the local state is fresh enough, the session does
+    /// not want the leader's, or the leader cannot be reached.
     @Nullable ReadView instead(Recency recency) {
         if (recency.whenStale() != WhenStale.LEADER || isEnough(recency)) {
             return null;
@@ -51,7 +52,8 @@ final class LeaderViews {
                 && gateway.store().position().lsn() >= shown.get();
     }
 
-    /// Whether this node is proven to be new enough. If not, and the session wants that, 55000.
+    /// Returns whether this node is proven fresh enough. Throws 55000 instead of returning false if
+    /// the session asks for an error.
     boolean isFresh(Recency recency) {
         long now = gateway.stalenessMillis();
         boolean isFresh = now >= 0 && now <= recency.staleMillis();

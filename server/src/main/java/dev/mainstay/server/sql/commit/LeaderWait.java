@@ -6,20 +6,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The time in which nobody leads, for those who connect. A driver that looks for the leader asks
-/// all nodes in turn until one says that it leads. Hundreds of such questions a second would take
-/// the time of the election that they wait for: so each waits here, and hears of the new leader as
-/// soon as there is one. Any thread.
+/// Delays new connections during an election. A driver that looks for the leader asks all nodes in
+/// turn, and hundreds of such attempts a second would slow the election down. So each connection
+/// waits here, and continues as soon as there is a leader. Any thread.
 public final class LeaderWait {
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /// After this the group may have lost its majority, and a node is still good for reading.
+    /// After this long without a leader, connections no longer wait: the group may have lost its
+    /// majority, and the node can still serve reads.
     private static final long LASTS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long LOOK_MILLIS = 20;
 
-    /// Of the election timeout: an idle leader speaks to each follower every 0.3.
+    /// The share of the election timeout after which a silent leader counts as gone. An idle leader
+    /// sends a heartbeat every 0.3 timeouts.
     private static final double SILENT = 0.6;
 
     private final Supplier<MemberStatus> standing;
@@ -27,10 +28,10 @@ public final class LeaderWait {
     private final double silentMillisMax;
     private final LongSupplier nanoTime;
 
-    /// When there was a leader last. Guarded by `this`.
+    /// When there last was a leader. Guarded by `this`.
     private long ledNanos;
 
-    /// @param silentMillis how long ago this node has heard of its leader; -1 if it follows none
+    /// @param silentMillis the time since this node last heard from its leader; -1 if it has none
     public LeaderWait(
             Supplier<MemberStatus> standing, LongSupplier silentMillis, Duration electionTimeout) {
         this(standing, silentMillis, electionTimeout, System::nanoTime);
@@ -55,7 +56,7 @@ public final class LeaderWait {
                 : now.leader() != null && silentMillis.getAsLong() < silentMillisMax;
     }
 
-    /// To be called many times a second.
+    /// Wakes the waiting connections if there is a leader. Called many times a second.
     public void look() {
         if (isLed()) {
             end();
@@ -67,7 +68,7 @@ public final class LeaderWait {
         notifyAll();
     }
 
-    /// Returns once there is a leader, or none is to be expected soon.
+    /// Waits up to a second for a leader, unless there has been none for a long time.
     public synchronized void await() {
         long begin = nanoTime.getAsLong();
         for (long now = begin; isRecent(now) && now - begin < PATIENCE_NANOS && !isLed(); ) {

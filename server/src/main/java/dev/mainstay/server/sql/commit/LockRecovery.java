@@ -42,7 +42,7 @@ final class LockRecovery {
                 formats.allows(Feature.FENCED_LOCKS));
     }
 
-    /// On the new leader.
+    /// Asks all other members to reclaim their locks, and waits for them. Runs on the new leader.
     void askOthers(long term) {
         link.followLeader();
         if (!formats.allows(Feature.FENCED_LOCKS)) {
@@ -64,11 +64,12 @@ final class LockRecovery {
             var _ = link.progress(member, 0, 0, patience);
             link.recover(member, term, RECLAIM_MILLIS);
         } catch (LostException | SqlException _) {
-            // Its sessions can still reclaim what nobody else takes.
+            // The member's sessions can still reclaim the locks that nobody else takes.
         }
     }
 
-    /// On a member that is asked: waits until it knows the leader of this term.
+    /// Waits until this member, which a new leader has asked to reclaim, knows the leader of
+    /// `term`.
     void awaitTerm(long term) {
         long began = System.nanoTime();
         while (System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(RECLAIM_MILLIS)) {
@@ -81,7 +82,7 @@ final class LockRecovery {
         link.followLeader();
     }
 
-    /// The sessions that a session waits for, as the leader knows them.
+    /// Asks the leader which sessions a session waits for.
     List<Integer> blockers(int session) {
         var id = gateway.standing().leader();
         var leader = id == null ? null : gateway.membership().find(id).orElse(null);

@@ -12,8 +12,9 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The commits that changes of leaders took, in replicated settings `lost.<time>.<number>`: the
-/// first line says who had promised them and when that was noticed, the others have one each.
+/// Stores the asynchronous commits that were lost in a change of leader, in the replicated settings
+/// `lost.<time>.<number>`. The first line of a value names the member that acknowledged them and
+/// the time at which it noticed the loss; every other line is one commit.
 public final class LostCommits {
 
     private static final String PREFIX = "lost.";
@@ -26,7 +27,7 @@ public final class LostCommits {
 
     private LostCommits() {}
 
-    /// A setting and what it tells of.
+    /// The command that stores one setting, and the commits that it lists.
     record Part(PutSetting command, List<AsyncCommitTracker.Open> told) {}
 
     static List<Part> parts(Gateway gateway, List<AsyncCommitTracker.Open> lost) {
@@ -57,7 +58,7 @@ public final class LostCommits {
     private static Part part(
             Gateway gateway, int number, StringBuilder text, List<AsyncCommitTracker.Open> told) {
         var id = gateway.newId();
-        // Two nodes may notice something at the same time.
+        // The id keeps names unique when two nodes notice a loss at the same time.
         var name = name(micros()) + "." + HexFormat.of().toHexDigits(id.low()) + "." + number;
         var value = text.toString().getBytes(StandardCharsets.UTF_8);
         return new Part(new PutSetting(id, gateway.since(), name, value, null), told);
@@ -67,7 +68,7 @@ public final class LostCommits {
         return PREFIX + HexFormat.of().toHexDigits(micros);
     }
 
-    /// What deletes those that nobody needs to know any more.
+    /// Returns the commands that delete records that are too old or too many.
     static List<PutSetting> old(Gateway gateway) {
         var old = new ArrayList<PutSetting>();
         try (var view = gateway.store().openReadView()) {
@@ -83,7 +84,7 @@ public final class LostCommits {
         return old;
     }
 
-    /// Oldest first.
+    /// Returns all recorded lost commits, oldest first.
     public static List<LostCommit> all(Gateway gateway) {
         var all = new ArrayList<LostCommit>();
         try (var view = gateway.store().openReadView()) {

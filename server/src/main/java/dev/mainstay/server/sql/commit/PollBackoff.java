@@ -2,19 +2,19 @@ package dev.mainstay.server.sql.commit;
 
 import java.util.concurrent.locks.LockSupport;
 
-/// The pauses of a thread that looks again and again for what mostly comes within the time of a
-/// message. If it does not, the node is busy, and many that look often would take its time.
+/// The backoff of a thread that polls for something that usually arrives within one network round
+/// trip. If it takes longer the node is busy, and frequent polls would slow it down further.
 final class PollBackoff {
 
     private static final long SHORTEST_NANOS = 50_000;
     private static final long LONGEST_NANOS = 5_000_000;
 
-    /// No wait gets longer by more than this part of it.
+    /// A pause lasts 1/8 of the time waited so far, which bounds the added latency.
     private static final int PART = 8;
 
     private PollBackoff() {}
 
-    /// @param began the time of the first look, by [System#nanoTime]
+    /// @param began the time of the first poll, by [System#nanoTime]
     static void pause(long began) {
         LockSupport.parkNanos(
                 Math.clamp((System.nanoTime() - began) / PART, SHORTEST_NANOS, LONGEST_NANOS));

@@ -18,16 +18,16 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 
-/// Which members have what was committed, for commits that wait for more than the majority. Each
-/// member is asked one question at a time, for all who wait. Any thread.
+/// Makes a commit wait until its synchronous standbys have it, like PostgreSQL's `syncrep.c`. Each
+/// member has at most one progress request in flight, shared by all waiting commits. Any thread.
 final class StandbyWait {
 
     private static final long LOOK_MILLIS = 20;
     private static final long GLANCE_NANOS = 300_000;
     private static final long PATIENCE_NANOS = 500_000_000;
 
-    /// After so long FIRST goes on to the next name: the connection to one that hangs, or is cut
-    /// off, does not break. Well above the time for which the other side holds its answer back.
+    /// After this long `FIRST` moves on to the next name, because the connection to a member that
+    /// hangs or is cut off does not break. Well above the time for which a member delays its reply.
     private static final long SILENCE_MILLIS = 1_500;
 
     private final Gateway gateway;
@@ -35,7 +35,7 @@ final class StandbyWait {
     private final ReentrantLock monitor = new ReentrantLock();
     private final Condition news = monitor.newCondition();
 
-    /// Guarded by `monitor`, like their fields.
+    /// Guarded by `monitor`, like the fields of the values.
     private final Map<MemberId, Watched> watched = new HashMap<>();
 
     private static final class Watched {
@@ -56,8 +56,9 @@ final class StandbyWait {
         this.link = link;
     }
 
-    /// As other members may ask it of this one. Only what it knows to be committed counts as
-    /// flushed: an old leader may have other entries there.
+    /// Waits briefly until this member has reached both indexes, and returns its progress. Only
+    /// entries known to be committed count as flushed: beyond them a former leader may have
+    /// different entries.
     static MemberProgress own(Gateway gateway, long flushed, long applied) {
         long end = System.nanoTime() + PATIENCE_NANOS;
         while (true) {
@@ -107,7 +108,7 @@ final class StandbyWait {
             return have > voters.size() / 2;
         }
         var leader = gateway.standing().leader();
-        // One without a vote may be named, too.
+        // A member without a vote may be named, too.
         var named =
                 membership.members().stream()
                         .filter(member -> !member.id().equals(leader))
@@ -116,7 +117,7 @@ final class StandbyWait {
                                 Comparator.comparingInt(member ->
                                         copies.priorities().applyAsInt(member.id().name())))
                         .toList();
-        // All are asked, so that it is known who answers.
+        // Ask all of them, to learn which ones answer.
         var having = named.stream().filter(voter -> has(voter, index, copies.isApplied())).toList();
         return copies.isAny()
                 ? having.size() >= copies.count()
@@ -143,7 +144,8 @@ final class StandbyWait {
         return known != null && known.isSilent;
     }
 
-    /// False also while it is asked.
+    /// Returns whether a member is known to have reached `index`; if not, asks it in the
+    /// background.
     private boolean has(Member member, long index, boolean isApplied) {
         if (member.id().equals(gateway.standing().self())) {
             var own = own(gateway);
@@ -176,7 +178,7 @@ final class StandbyWait {
                 if (isAnswered) {
                     known.reached = answer;
                 }
-                // Whoever still waits for one that is silent asks again.
+                // A commit that still waits for a silent member asks again.
                 isMore = isAnswered && known.isBehind();
                 known.isAsked = isMore;
                 news.signalAll();

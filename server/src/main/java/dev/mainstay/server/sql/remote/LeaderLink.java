@@ -16,8 +16,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The way to the SQL of the node that leads, for the sessions of this one. Blocking, any thread
-/// but the event loop.
+/// Sends the requests of this node's SQL sessions to other nodes: for locks, sequence values and
+/// views to the leader, and for progress and sessions to any member. Blocking; any thread but the
+/// event loop.
 public final class LeaderLink implements AutoCloseable {
 
     private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -33,12 +34,12 @@ public final class LeaderLink implements AutoCloseable {
     /// Guarded by `this`.
     private final Map<MemberId, LinkStream> others = new HashMap<>();
 
-    /// Guarded by `this`, like the next.
+    /// Guarded by `this`, like the next field.
     private Supplier<Known> known = () -> new Known(null, 0, 0, false);
 
     private long renewedNanos;
 
-    /// What this node knows at one moment.
+    /// This node's view of the cluster at one moment.
     ///
     /// @param leader null while none is known
     /// @param revision the newest that this node has applied
@@ -52,12 +53,12 @@ public final class LeaderLink implements AutoCloseable {
         this.eventLoop = eventLoop;
     }
 
-    /// To be called once, before anything is asked.
+    /// Sets the source of the node's status. Called once, before the first request.
     public synchronized void attach(Supplier<Known> knowledge) {
         known = knowledge;
     }
 
-    /// To be called often. Renews the lease, or gives the link up if its term is over. Never
+    /// Renews the lock lease, or retires the stream if its term is over. Called often; never
     /// blocks.
     public synchronized void followLeader() {
         var present = stream;
@@ -73,14 +74,14 @@ public final class LeaderLink implements AutoCloseable {
         }
     }
 
-    /// A new owner in the lock table of `leader`.
+    /// Creates an owner in the lock table of `leader`.
     ///
     /// @param session the owner's process id
     public synchronized LockOwner place(Member leader, int session, Visibility visibility) {
         return new RemoteLockOwner(to(leader), session, known.get().areLocksFenced, visibility);
     }
 
-    /// The sessions that a session waits for; empty if `leader` does not answer.
+    /// Returns the sessions that a session waits for; empty if `leader` does not answer.
     public List<Integer> blockers(Member leader, int session) {
         var found = new ArrayList<Integer>();
         try {
@@ -95,30 +96,31 @@ public final class LeaderLink implements AutoCloseable {
                 found.add((int) in.int64());
             }
         } catch (LockOwner.LostException | SqlException _) {
-            // Nobody keeps locks now.
+            // Without a leader there is no lock table.
         }
         return found;
     }
 
-    /// Has a member reclaim its locks from this node, which leads in `term`; [LostException] if it
-    /// does not answer in time.
+    /// Asks a member to reclaim its locks from this node, which leads in `term`. Throws
+    /// [LostException] if the member does not answer in time.
     public void recover(Member member, long term, long millis) {
         any(member).ask(LinkProtocol.Op.RECOVER, out -> out.int64(term), millis);
     }
 
-    /// Waits until this node shows a revision.
+    /// Waits until this node has applied a revision.
     @FunctionalInterface
     public interface Visibility {
         void await(long revision);
     }
 
-    /// The newest state of `leader`, whose caller closes it; [LostException] if it does not answer.
+    /// Opens a view of the newest state of `leader`, which the caller closes. Throws
+    /// [LostException] if the leader does not answer.
     public ReadView state(Member leader) {
         return RemoteView.newest(to(leader));
     }
 
-    /// What a transaction of any member has exported, whose caller closes it; null if the member
-    /// has nothing of this name, or does not answer in time.
+    /// Opens a snapshot that a transaction on `member` has exported, which the caller closes.
+    /// Returns null if the member has none of this name, or does not answer in time.
     public @Nullable ReadView exported(Member member, String name, long millis) {
         try {
             return RemoteView.exported(any(member), name, millis);
@@ -127,13 +129,14 @@ public final class LeaderLink implements AutoCloseable {
         }
     }
 
-    /// Has `leader` count a sequence; [LostException] if it does not lead, or did not answer.
+    /// Sends a sequence request to `leader`. Throws [LostException] if it no longer leads, or does
+    /// not answer.
     public byte[] count(Member leader, byte[] question) {
         return to(leader).ask(LinkProtocol.Op.COUNT, out -> out.raw(question)).raw();
     }
 
-    /// Asks any member how far it is, as [MemberProgress.Local#await]; [LostException] if it does
-    /// not answer in time.
+    /// Asks any member for its progress, see [MemberProgress.Local#await]. Throws [LostException]
+    /// if it does not answer in time.
     public MemberProgress progress(Member member, long flushed, long applied, long millis) {
         return MemberProgress.decode(
                 any(member)
@@ -144,12 +147,13 @@ public final class LeaderLink implements AutoCloseable {
                         .in());
     }
 
-    /// Asks any member about its sessions; [LostException] if it does not answer in time.
+    /// Asks any member about its sessions. Throws [LostException] if it does not answer in time.
     public byte[] sessions(Member member, byte[] question, long millis) {
         return any(member).ask(LinkProtocol.Op.SESSIONS, out -> out.raw(question), millis).raw();
     }
 
-    /// Not the one of the leader: that is cut when another one leads.
+    /// Returns a stream to any member. It is separate from the leader's stream, which is closed
+    /// when the leader changes.
     private synchronized LinkStream any(Member member) {
         var present = others.get(member.id());
         if (present != null && !present.isBroken() && present.isTo(member)) {
@@ -164,7 +168,7 @@ public final class LeaderLink implements AutoCloseable {
     private synchronized LinkStream to(Member leader) {
         var now = known.get();
         if (!leader.id().equals(now.leader)) {
-            // The caller is late. It must not replace the link to the next leader.
+            // The caller's leader is out of date, and must not replace the stream to the new one.
             throw new LockOwner.LostException();
         }
         var present = stream;

@@ -17,16 +17,18 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The stream's method, and what its messages begin with.
+/// The wire format of the stream between two nodes' SQL layers.
 ///
-/// A question has its number (0: wants no answer) and an [Op]; an answer has the number and a
-/// [Fate]. Numbers and places count for one stream.
+/// A request begins with its number (0 if it wants no response) and an [Op]; a response begins with
+/// that number and a [ResponseCode]. The numbers of requests and lock owners are local to one
+/// stream.
 final class LinkProtocol {
 
-    /// The locks that one message lists take about so much at most.
+    /// The approximate size limit of the list of locks in one message.
     private static final int PIECE_BYTES = 256 << 10;
 
-    /// The strongest row mode of [Op#TAKE], which stands for the one above it too.
+    /// The strongest row mode that [Op#TAKE] can express. It also stands for the next stronger
+    /// mode.
     private static final int FOR_UPDATE = 4;
 
     private static final int FOR_NO_KEY_UPDATE = 3;
@@ -42,38 +44,40 @@ final class LinkProtocol {
                     .setResponseMarshaller(new Bytes())
                     .build();
 
-    /// Members may run different builds: a letter keeps its meaning.
+    /// The kind of a request. Members may run different builds, so a letter never changes its
+    /// meaning.
     enum Op {
-        /// Comes first: the group's number.
+        /// The first message of a stream: the group's number.
         HELLO('h'),
         TAKE('t'),
         GUARD('g'),
-        /// The id under which the transaction commits, if that is not its number.
+        /// Sets the id under which the transaction commits, if it differs from the transaction's
+        /// number.
         COMMIT_UNDER('u'),
         HAND_OVER('o'),
         CANCEL('c'),
         RESUME('a'),
         RELEASE('r'),
         COUNT('n'),
-        /// A state of the leader's, see [RemoteNodeViews].
+        /// Opens, reads or closes a view, see [RemoteNodeViews].
         STATE('v'),
-        /// How far a member is; asked of any.
+        /// Asks any member for its progress.
         REACH('p'),
-        /// What a member's sessions do; asked of any.
+        /// Asks any member what its sessions are doing.
         SESSIONS('s'),
 
-        // The rest needs `Feature.FENCED_LOCKS`.
+        // The following requests need `Feature.FENCED_LOCKS`.
 
-        /// Renews the lease under which the asking node has its locks.
+        /// Renews the lease under which the sender holds its locks.
         LEASE('b'),
-        /// Comes first for a lock owner: the term and the session.
+        /// The first message of a lock owner: its term and its session.
         OPEN('e'),
-        /// As TAKE, with the row modes that older builds do not tell apart.
+        /// Like TAKE, with the row modes that older builds do not distinguish.
         TAKE_EXACT('x'),
         REDUCE('d'),
         RECLAIM('k'),
         DETACH('q'),
-        /// Which sessions a session waits for.
+        /// Asks which sessions a session waits for.
         BLOCKERS('w'),
         /// A new leader asks a member to reclaim its locks.
         RECOVER('y');
@@ -96,9 +100,9 @@ final class LinkProtocol {
 
     enum Fate {
         DONE('d'),
-        /// This node does not lead.
+        /// The responding node is not the leader.
         LOST('l'),
-        /// An error of SQL.
+        /// An SQL error follows.
         FAILED('f');
 
         final char letter;
@@ -114,7 +118,7 @@ final class LinkProtocol {
 
     private LinkProtocol() {}
 
-    /// The mode to ask for by [Op#TAKE], which knows the row modes 1 to 4.
+    /// Returns the mode to send with [Op#TAKE], which knows only the row modes 1 to 4.
     static int olderMode(LockRequest request) {
         if (request.isTable()) {
             return request.mode();
@@ -124,7 +128,7 @@ final class LinkProtocol {
                 : Math.clamp(request.mode(), 1, FOR_UPDATE);
     }
 
-    /// The strongest row mode that [Op#TAKE] may mean.
+    /// Returns the strongest row mode that a mode of [Op#TAKE] may stand for.
     static int meantRowMode(int asked) {
         return asked == FOR_UPDATE ? FOR_UPDATE + 1 : asked;
     }
@@ -141,7 +145,7 @@ final class LinkProtocol {
         return new Tenure(term, in.flag() ? new TxnId(in.int64(), in.int64()) : null, confirmed);
     }
 
-    /// Keys with their sets of modes, for as many messages as they need.
+    /// Encodes keys with their sets of lock modes, split into as many messages as needed.
     static List<byte[]> pieces(Map<Key, Integer> locks) {
         var pieces = new ArrayList<byte[]>();
         var out = new ByteSink(64);
@@ -160,7 +164,7 @@ final class LinkProtocol {
         return pieces;
     }
 
-    /// Reads one of [#pieces].
+    /// Decodes one message of [#encodeLocks].
     static Map<Key, Integer> locks(ByteSource in) {
         var locks = new HashMap<Key, Integer>();
         while (in.remaining() > 0) {

@@ -26,7 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Questions to one leader, and their answers. Once it is broken it stays so.
+/// The client side of one gRPC stream to another member: sends requests and matches the responses.
+/// A broken stream stays broken.
 final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
 
     /// See [#retire].
@@ -40,18 +41,17 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     private final AtomicLong numbers = new AtomicLong();
     private final Map<Long, CompletableFuture<Answer>> open = new ConcurrentHashMap<>();
 
-    /// Set before the stream is given to anybody.
+    /// Set before other threads see the stream.
     private @Nullable OutgoingMessages questions;
 
     private @Nullable ClientCallStreamObserver<byte[]> call;
 
-    /// Volatile: written by the event loop and by whoever cuts it.
+    /// Volatile: written by the event loop and by the thread that closes the stream.
     private volatile boolean isBroken;
 
     /// See [Tenure]. Volatile: written by the event loop.
     private volatile long confirmed = -1;
 
-    /// What came back.
     record Answer(Fate fate, ByteSource in) {
 
         byte[] raw() {
@@ -63,7 +63,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     LinkStream(long group, Member leader, long term, Executor eventLoop) {
         this.term = term;
         var random = UUID.randomUUID();
-        // The ids that nodes count have 0 in their first half.
+        // Never 0 in the high half, which is reserved for the ids that nodes generate.
         lease = new TxnId(random.getMostSignificantBits() | 1, random.getLeastSignificantBits());
         this.group = group;
         this.leader = leader;
@@ -94,8 +94,9 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         return new Tenure(term, lease, confirmed);
     }
 
-    /// @param revision one that this node has applied
-    /// @param isFirst whether nothing was asked before, so that no lease can have ended yet
+    /// @param revision a revision that this node has applied
+    /// @param isFirst whether this is the stream's first request, so that the lease cannot have
+    ///   expired yet
     void renewLease(long revision, boolean isFirst) {
         if (isFirst) {
             confirmed = revision;
@@ -113,7 +114,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         return numbers.incrementAndGet();
     }
 
-    /// Without an answer.
+    /// Sends a request that has no response.
     void tell(Op op, Consumer<ByteSink> content) {
         send(0, op, content);
     }
@@ -126,17 +127,17 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         }
     }
 
-    /// Waits for the answer, for as long as the stream lives.
+    /// Sends a request, and waits for the response until the stream breaks.
     Answer ask(Op op, Consumer<ByteSink> content) {
         return ask(op, content, 0);
     }
 
-    /// @param millis how long at most; 0 is as long as the stream lives
+    /// @param millis the timeout; 0 waits until the stream breaks
     Answer ask(Op op, Consumer<ByteSink> content, long millis) {
         return await(begin(op, content, millis));
     }
 
-    /// Asks a question whose answer somebody will [#await].
+    /// Sends a request without waiting. Pass the result to [#await].
     CompletableFuture<Answer> begin(Op op, Consumer<ByteSink> content, long millis) {
         long number = newNumber();
         var awaited = new CompletableFuture<Answer>();
@@ -206,14 +207,15 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         open.values().forEach(awaited -> awaited.completeExceptionally(new LostException()));
     }
 
-    /// Another node leads. The former leader may not know that yet, and would revoke the lease if
-    /// the stream ended at once; then the locks could not be reclaimed. Any thread.
+    /// Stops using the stream after a change of leader, and closes it later. The former leader may
+    /// not know of the change yet, and would revoke the lease if the stream ended at once; the
+    /// locks could then not be reclaimed. Any thread.
     void retire() {
         broken();
         CompletableFuture.delayedExecutor(RETIREMENT_SECONDS, TimeUnit.SECONDS).execute(this::cut);
     }
 
-    /// Any thread.
+    /// Closes the stream at once. Any thread.
     void cut() {
         broken();
         eventLoop.execute(() -> {

@@ -3,18 +3,18 @@ package dev.mainstay.server.sql.remote;
 import dev.mainstay.statemachine.mvcc.ByteSink;
 import dev.mainstay.statemachine.mvcc.ByteSource;
 
-/// Up to where a member has what is committed, by log index.
+/// The log indexes up to which a member has the committed entries.
 ///
-/// @param flushed on its disk
-/// @param applied shown by its queries
+/// @param flushed the last index on its disk
+/// @param applied the last index that its queries see
 public record MemberProgress(long flushed, long applied) {
 
     public static final MemberProgress NONE = new MemberProgress(-1, -1);
 
-    /// That of this member.
+    /// Supplies this member's progress.
     @FunctionalInterface
     public interface Local {
-        /// Waits for a while until both are reached; answers where it is then.
+        /// Waits briefly until both indexes are reached, and returns the progress at that time.
         MemberProgress await(long flushed, long applied);
     }
 

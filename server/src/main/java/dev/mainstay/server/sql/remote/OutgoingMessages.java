@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/// Messages on their way into a stream: any thread adds, the event loop sends.
+/// The send queue of a stream: any thread adds messages, and the event loop sends them.
 final class OutgoingMessages {
 
     private final ConcurrentLinkedQueue<byte[]> waiting = new ConcurrentLinkedQueue<>();
@@ -16,7 +16,7 @@ final class OutgoingMessages {
     private final BooleanSupplier isOver;
     private final Executor eventLoop;
 
-    /// @param isOver asked on the event loop: nothing may be sent any more
+    /// @param isOver whether the stream has ended; called on the event loop
     OutgoingMessages(
             CallStreamObserver<byte[]> stream, BooleanSupplier isOver, Executor eventLoop) {
         this.stream = stream;

@@ -10,22 +10,23 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// The place of one transaction of another node in this one's table of locks. Opened by the first
-/// question that needs it.
+/// Represents a transaction of another node in this leader's lock table. The real owner is created
+/// by the first request that needs it.
 final class ProxyLockOwner {
 
     private final LeaderLocks locks;
 
-    /// Held while something is done with the place, so that nothing is left of it in the end.
+    /// Held during a request, so that [#end] can wait until none is running.
     private final ReentrantLock use = new ReentrantLock();
 
-    /// Volatile, like the next: cancelled by others than those who use it.
+    /// Volatile, like the next two: a cancel comes from another thread than the requests.
     private volatile LeaderLocks.@Nullable Owner place;
 
     private volatile boolean isCancelled;
     private volatile boolean isOver;
 
-    /// Both 0 for a node of an older build. Set before other threads use the place.
+    /// `term` and `session` are 0 for a node of an older build. Set before other threads use this
+    /// object.
     private long term;
 
     private int session;
@@ -54,7 +55,8 @@ final class ProxyLockOwner {
         return present;
     }
 
-    /// False if the request would have to wait, or another thread uses the place.
+    /// Takes a lock without waiting. Returns false if it is not free, or another request is
+    /// running.
     boolean takeNow(LockRequest request) {
         if (!use.tryLock()) {
             return false;
@@ -137,8 +139,8 @@ final class ProxyLockOwner {
         }
     }
 
-    /// Waits until no request of this cancelled place runs, and answers its owner, which gets no
-    /// further ones.
+    /// Refuses further requests, waits for the running one, and returns the owner. Call [#cancel]
+    /// first.
     LeaderLocks.@Nullable Owner end() {
         isOver = true;
         use.lock();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// While the cluster is being upgraded the leader may be of an older build. It then gets only the
 /// messages that it knows: it answers no release, and locks cannot be reclaimed from it.
 final class RemoteLockOwner implements LockOwner {
-    /// For so long a release waits for its answer. The lease frees the locks of a lost link.
+    /// How long a release waits for its response. If the stream is lost, the lease frees the locks.
     private static final long RELEASE_MILLIS = 2_000;
 
     private final LinkStream stream;
@@ -29,12 +29,12 @@ final class RemoteLockOwner implements LockOwner {
     private final int session;
     private final boolean isLeaderNew;
 
-    /// See [#takeSoon].
+    /// Lock requests that were sent and are not yet awaited, see [#takeSoon].
     private final ArrayDeque<Sent> onTheirWay = new ArrayDeque<>();
 
     private record Sent(LockRequest request, CompletableFuture<LinkStream.Answer> answer) {}
 
-    /// What is asked for now. Volatile, like the next: other threads read them.
+    /// The lock being waited for. Volatile, like the next field: other threads read them.
     private volatile @Nullable LockStatus asked;
 
     private volatile boolean isLost;
@@ -83,7 +83,8 @@ final class RemoteLockOwner implements LockOwner {
                         0));
     }
 
-    /// A revision that contains what the last holder wrote; -1 if the lock was not free.
+    /// Waits for a lock. Returns a revision that contains the previous holder's writes, or -1 if
+    /// the lock was not free.
     private long revision(Sent sent) {
         asked = new LockStatus(session, sent.request, System.currentTimeMillis());
         try {
@@ -222,7 +223,7 @@ final class RemoteLockOwner implements LockOwner {
         return await(begin(op, fields, 0));
     }
 
-    /// Waits until the leader has done something that cannot fail, or is out of reach.
+    /// Sends a request that cannot fail, and waits until the leader has done it or is unreachable.
     private void confirm(Op op, Consumer<ByteSink> fields) {
         try {
             LinkStream.await(begin(op, fields, RELEASE_MILLIS));

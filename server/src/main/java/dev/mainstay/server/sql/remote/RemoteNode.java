@@ -18,19 +18,18 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Another node, whose sessions hold locks here. Its messages are read in their order by a thread
-/// of its own: what was given back is free for the next question. What may take long runs beside
-/// it.
+/// The server side of another node's [LinkStream]. One thread handles the requests in order, so a
+/// released lock is free for the next request. Requests that may block run on threads of their own.
 final class RemoteNode implements StreamObserver<byte[]> {
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteNode.class);
     private static final byte[] END = {};
 
-    /// In place of an answer that comes later.
+    /// Stands for a response that is sent later.
     static final byte[] NOTHING = {};
 
-    /// A node that says nothing for so many seconds loses its locks. Seconds are counted one by
-    /// one, so that a pause of this node counts as one at most.
+    /// A node that is silent for this many seconds loses its locks. Seconds are counted one by one,
+    /// so that a pause of this process counts as one second at most.
     private static final int LEASE_SECONDS = 5;
 
     private final long group;
@@ -44,7 +43,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
 
     private final RemoteNodeViews views;
 
-    /// Event loop.
+    /// Event loop only.
     private boolean isOver;
 
     RemoteNode(
@@ -182,7 +181,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
         Thread.ofVirtual().name("sql-visit").start(() -> answer(number, work));
     }
 
-    /// An empty answer comes later.
+    /// Runs a request and sends its response, unless the result is [#DEFERRED].
     private void answer(long number, Supplier<byte[]> work) {
         try {
             var result = work.get();

@@ -14,13 +14,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The lock owners of one other node, and its messages about them. The thread of its [RemoteNode].
+/// Handles the lock requests of one other node, and keeps its lock owners. Runs on the thread of
+/// its [RemoteNode].
 final class RemoteNodeLocks {
     private static final byte[] DONE = {1};
 
     private final Service service;
 
-    /// By the numbers that the other node gives.
+    /// By the numbers that the other node assigns.
     private final Map<Long, ProxyLockOwner> places = new HashMap<>();
 
     /// Null until the other node renews its lease, which an older build never does.
@@ -39,8 +40,8 @@ final class RemoteNodeLocks {
         return DONE;
     }
 
-    /// Carries out one message. Answers at once where it can, so that this thread decides the
-    /// order; else it gives the work to `later` and answers nothing.
+    /// Handles one request. Returns the response at once where it can, so that this thread decides
+    /// the order; otherwise passes the work to `later` and returns [RemoteNode#DEFERRED].
     byte[] serve(Op op, ByteSource in, Consumer<Supplier<byte[]>> later) {
         long name = in.varint();
         var place = place(name);
@@ -105,7 +106,7 @@ final class RemoteNodeLocks {
         return RemoteNode.NOTHING;
     }
 
-    /// With the revision that contains what the last holder wrote.
+    /// Encodes the response, with a revision that contains the previous holder's writes.
     private byte[] taken(boolean isTaken) {
         return new ByteSink(9)
                 .int8(isTaken ? 1 : 0)
@@ -113,7 +114,7 @@ final class RemoteNodeLocks {
                 .toByteArray();
     }
 
-    /// The other node is gone or silent.
+    /// Revokes all locks of the other node, which is gone or silent.
     void revoke() {
         places.values().forEach(ProxyLockOwner::cancel);
         var owners =

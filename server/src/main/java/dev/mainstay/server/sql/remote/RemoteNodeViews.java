@@ -11,11 +11,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// States of this node that another one reads: each is kept until that is done, or gone. Any
-/// thread.
+/// The views on this node that another node reads through [RemoteView]. Each stays open until the
+/// other node closes it or disconnects. Any thread.
 final class RemoteNodeViews {
 
-    /// What [RemoteView] asks for.
+    /// The kinds of request that [RemoteView] sends.
     static final char OPEN = 'o';
 
     static final char IMPORT = 'i';
@@ -23,7 +23,7 @@ final class RemoteNodeViews {
     static final char WALK = 'w';
     static final char CLOSE = 'c';
 
-    /// Entries are sent until they have this size together.
+    /// The size at which a page of a scan ends.
     private static final int PAGE_BYTES = 128 << 10;
 
     private final Supplier<ReadView> states;
@@ -33,7 +33,7 @@ final class RemoteNodeViews {
     /// Volatile: set when the other node is gone.
     private volatile boolean isOver;
 
-    /// @param use held while it is read, since it must not be closed then
+    /// @param use held during a read, so that the view is not closed meanwhile
     private record Held(ReadView view, ReentrantLock use) {}
 
     RemoteNodeViews(Supplier<ReadView> states, Function<String, @Nullable ReadView> exported) {
@@ -95,7 +95,7 @@ final class RemoteNodeViews {
                 : new ByteSink(record.length + 1).int8(1).raw(record).toByteArray();
     }
 
-    /// First whether that was all.
+    /// Returns one page of a scan, preceded by a flag that marks the last page.
     private static byte[] page(ReadView view, ByteSource in) {
         boolean isDescending = in.flag();
         var from = in.blob();
@@ -127,7 +127,7 @@ final class RemoteNodeViews {
         }
     }
 
-    /// The other node is gone.
+    /// Closes all views, because the other node is gone.
     void abandon() {
         isOver = true;
         open.keySet().forEach(this::close);

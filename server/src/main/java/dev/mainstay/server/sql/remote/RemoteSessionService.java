@@ -15,19 +15,19 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the sessions of other nodes while this one leads. Event loop; what may block runs on
-/// virtual threads.
+/// The gRPC service that serves the SQL sessions of other nodes, with one [RemoteNode] for each
+/// stream. Runs on the event loop; work that may block runs on virtual threads.
 public final class RemoteSessionService {
 
-    /// What SQL here does for others.
+    /// What this node's SQL layer offers to other nodes.
     ///
-    /// @param counting answers questions about sequences
-    /// @param commitAwaited told when somebody waits for what is committed here
-    /// @param progress how far this member is
-    /// @param revision the newest that this node shows
-    /// @param sessions answers questions about them
-    /// @param exported finds what a transaction here has exported under a name
-    /// @param recovery reclaims the locks of this node from the leader of a term
+    /// @param sequences handles sequence requests
+    /// @param commitAwaited called when another node is waiting for this node's commits
+    /// @param progress this member's progress
+    /// @param revision the newest revision applied here
+    /// @param sessions handles requests about this node's sessions
+    /// @param exported finds a snapshot that a local transaction has exported
+    /// @param recovery reclaims this node's locks from the leader of a term
     public record Service(
             LeaderLocks locks,
             UnaryOperator<byte[]> counting,
@@ -42,7 +42,7 @@ public final class RemoteSessionService {
     private final long group;
     private final Executor eventLoop;
 
-    /// Volatile: set once, when SQL is there.
+    /// Volatile: set once, when SQL has started.
     private volatile @Nullable Service service;
 
     public RemoteSessionService(long group, Executor eventLoop) {
@@ -62,7 +62,7 @@ public final class RemoteSessionService {
 
     private StreamObserver<byte[]> accept(StreamObserver<byte[]> answers) {
         var stream = (ServerCallStreamObserver<byte[]>) answers;
-        // Without a handler a stream that was cancelled would throw at the next answer.
+        // Without a handler, a cancelled stream would throw at the next response.
         stream.setOnCancelHandler(() -> {});
         var present = service;
         if (present == null) {
@@ -76,17 +76,17 @@ public final class RemoteSessionService {
 
         @Override
         public void onNext(byte[] value) {
-            // It was told already.
+            // The client already has its error.
         }
 
         @Override
         public void onError(Throwable t) {
-            // It was told already.
+            // The client already has its error.
         }
 
         @Override
         public void onCompleted() {
-            // It was told already.
+            // The client already has its error.
         }
     }
 }

@@ -20,14 +20,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A state of another node, for SQL on this one: only what SQL reads can be read.
+/// A view that is open on another node. Supports only the reads that SQL needs.
 final class RemoteView implements ReadView {
 
     private final LinkStream stream;
     private final long name;
     private final Position position;
 
-    /// What a reader hears if the other node is gone.
+    /// Creates the error for a reader when the other node is gone.
     private final Supplier<SqlException> loss;
 
     private RemoteView(LinkStream stream, long name, ByteSource in, Supplier<SqlException> loss) {
@@ -37,14 +37,15 @@ final class RemoteView implements ReadView {
         position = new Position(in.int64(), in.int64(), in.int64(), in.int64(), in.int64());
     }
 
-    /// [LostException] if the leader does not answer.
+    /// Opens the leader's newest state. Throws [LostException] if the leader does not answer.
     static RemoteView newest(LinkStream stream) {
         long name = stream.newNumber();
         var in = stream.ask(Op.STATE, out -> out.int8(RemoteNodeViews.OPEN).varint(name)).in();
         return new RemoteView(stream, name, in, RemoteView::deposed);
     }
 
-    /// [LostException] if the other node has none of this name, or does not answer in time.
+    /// Opens an exported snapshot. Throws [LostException] if the other node has none of this name,
+    /// or does not answer in time.
     static RemoteView exported(LinkStream stream, String exported, long millis) {
         long name = stream.newNumber();
         var asked =
@@ -56,7 +57,7 @@ final class RemoteView implements ReadView {
             var in = LinkStream.await(asked.copy().orTimeout(millis, TimeUnit.MILLISECONDS)).in();
             return new RemoteView(stream, name, in, RemoteView::gone);
         } catch (RuntimeException e) {
-            // It may still open it.
+            // The other node may still open the view.
             var _ = asked.thenRun(() -> close(stream, name));
             throw e;
         }
@@ -146,7 +147,7 @@ final class RemoteView implements ReadView {
             }
             key = page.blob();
             value = page.blob();
-            // Where the next page begins.
+            // Remember where the next page begins.
             if (isDescending) {
                 to = key;
             } else {
@@ -176,7 +177,7 @@ final class RemoteView implements ReadView {
 
         @Override
         public void close() {
-            // Each page is a walk of its own.
+            // The other node keeps no cursor between pages.
         }
     }
 
