@@ -19,7 +19,7 @@ final class HeapExhaustion {
 
     /// At least 1/24 of the heap must be free. That is more than a survivor space, which counts as
     /// free although nothing can be allocated in it.
-    private static final int FREE_PART = 24;
+    private static final int MIN_FREE_DIVISOR = 24;
 
     private HeapExhaustion() {}
 
@@ -44,7 +44,7 @@ final class HeapExhaustion {
         var after = last.getMemoryUsageAfterGc();
         long used = pools.stream().map(after::get).mapToLong(usage -> usage.getUsed()).sum();
         long max = Runtime.getRuntime().maxMemory();
-        if (used > max - max / FREE_PART) {
+        if (used > max - max / MIN_FREE_DIVISOR) {
             Halt.now("out of memory: " + used + " of the heap's " + max + " bytes are in use");
         }
     }

@@ -14,12 +14,12 @@ final class MissingMajority {
     private static final Logger LOG = LoggerFactory.getLogger(MissingMajority.class);
 
     /// Longer than a normal restart of the other members.
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(15).toNanos();
+    private static final long WARN_AFTER_NANOS = Duration.ofSeconds(15).toNanos();
 
-    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
 
     private final Gateway gateway;
-    private final ThrottledWarnings complaints = new ThrottledWarnings();
+    private final ThrottledWarnings warnings = new ThrottledWarnings();
     private long ledAt = System.nanoTime();
 
     MissingMajority(Gateway gateway) {
@@ -28,12 +28,20 @@ final class MissingMajority {
 
     /// Polls the other members if there is no leader, which blocks for up to a second. Called every
     /// few seconds.
-    void look() throws InterruptedException {
+    void check() {
+        try {
+            warnIfMissing();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void warnIfMissing() throws InterruptedException {
         if (gateway.standing().leader() != null) {
             ledAt = System.nanoTime();
-        } else if (System.nanoTime() - ledAt > PATIENCE_NANOS && complaints.isDue()) {
+        } else if (System.nanoTime() - ledAt > WARN_AFTER_NANOS && warnings.isDue()) {
             var silent = new ArrayList<String>();
-            for (var report : gateway.members().ask(ANSWER)) {
+            for (var report : gateway.members().ask(POLL_TIMEOUT)) {
                 if (report.role().equals("down")) {
                     silent.add(report.member().id().name());
                 }

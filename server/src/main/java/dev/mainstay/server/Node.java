@@ -76,7 +76,7 @@ public final class Node implements AutoCloseable {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
     private static final long DRAIN_SECONDS = 5;
     private static final long SQL_UPKEEP_MILLIS = 1_000;
-    private static final long ROLE_MILLIS = 50;
+    private static final long SQL_TICK_MILLIS = 50;
 
     private final NodeConfig config;
     private final Identity identity;
@@ -86,28 +86,28 @@ public final class Node implements AutoCloseable {
     private final GroupGateway gateway;
     private final GroupStateMachine machine;
     private final PeerLinks links;
-    private final ServedCheckpoints shelf;
+    private final ServedCheckpoints checkpoints;
     private final RatisLog log;
     private final WatchService watches;
     private final GrpcPort grpc;
     private final HttpPort http;
-    private final SqlServer.Ties ties;
+    private final SqlServer.Dependencies sqlDependencies;
     private final SqlServer sql;
     private final @Nullable Tls tls;
     private final @Nullable RaftTls raftTls;
-    private final Authenticators doorkeeper;
+    private final Authenticators authenticators;
     private final AuthorityReplication certificates;
     private final SqlAccounts accounts = new SqlAccounts();
-    private final AtomicBoolean isLookingAtUsers = new AtomicBoolean();
-    private final AtomicBoolean isLookingAfterSql = new AtomicBoolean();
+    private final AtomicBoolean isSyncingUsers = new AtomicBoolean();
+    private final AtomicBoolean isSqlUpkeepRunning = new AtomicBoolean();
 
     private Node(NodeConfig config, Identity identity) throws IOException, CannotStartException {
         this.config = config;
         this.identity = identity;
-        makeRoom(config);
+        releaseBallast(config);
         warnOfSignals(config);
         tls = ConfiguredTls.open(config);
-        doorkeeper = ConfiguredTls.doorkeeper(config, tls);
+        authenticators = ConfiguredTls.doorkeeper(config, tls);
         certificates = new AuthorityReplication(config, tls);
         grpc =
                 new GrpcPort(
@@ -123,7 +123,7 @@ public final class Node implements AutoCloseable {
                         directory,
                         new StoreFiles(config.storage(), feed, gateway.leaseListener()),
                         gateway.awaited(),
-                        this::afterAWhile,
+                        this::runLater,
                         holds);
         links =
                 new PeerLinks(
@@ -133,7 +133,7 @@ public final class Node implements AutoCloseable {
                         config.raft().electionTimeout(),
                         // The same reserve as for deletes: a checkpoint may free disk space.
                         config.raft().diskReserveBytes() / 2);
-        shelf =
+        checkpoints =
                 new ServedCheckpoints(
                         config.directory().resolve("outgoing"),
                         machine::store,
@@ -142,7 +142,7 @@ public final class Node implements AutoCloseable {
                         holds);
         LOG.info("consistent recovery state reached at {}", machine.store().position());
         checkFormat();
-        var doors = ExposureCheck.check(config, identity, machine.store());
+        var exposure = ExposureCheck.check(config, identity, machine.store());
         raftTls = RaftTls.of(tls, config.security(), identity, machine::store);
         log = RatisLog.start(logSettings(), identity, machine, gateway.listener(), links);
         gateway.start(new GroupGateway.Dependencies(log, machine, feed, links, log::isDiskFull));
@@ -152,10 +152,10 @@ public final class Node implements AutoCloseable {
                         WatchSettings.DEFAULT.withProgressInterval(
                                 config.limits().watchProgressInterval()),
                         PortUnification::hangUp);
-        ties = tie();
+        sqlDependencies = createSqlDependencies();
         http = HttpPort.open(config, gateway, metrics, openGrpc());
-        sql = SqlServer.open(config, identity, gateway, ties, doorkeeper, accounts);
-        beginUpkeep(doors);
+        sql = SqlServer.open(config, identity, gateway, sqlDependencies, authenticators, accounts);
+        scheduleUpkeep(exposure);
         registerGauges();
     }
 
@@ -166,19 +166,19 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void beginUpkeep(ExposureCheck doors) {
-        threads.upkeep(() -> sql.rehearse(threads::isEnding));
+    private void scheduleUpkeep(ExposureCheck exposure) {
+        threads.upkeep(() -> sql.warmUp(threads::isEnding));
         every(300, links::reconnect);
-        every(10_000, this::tidyShelf);
-        every(10_000, this::publish);
-        lookForMajority();
-        lookAfterDoors(doors);
-        every(SQL_UPKEEP_MILLIS, this::lookAfterSql);
-        every(ROLE_MILLIS, sql::announce);
+        every(10_000, this::deleteOldCheckpoints);
+        every(10_000, this::publishAddresses);
+        scheduleMajorityCheck();
+        scheduleSecurityChecks(exposure);
+        every(SQL_UPKEEP_MILLIS, this::runSqlUpkeep);
+        every(SQL_TICK_MILLIS, sql::tick);
     }
 
-    private SqlServer.Ties tie() {
-        return new SqlServer.Ties(
+    private SqlServer.Dependencies createSqlDependencies() {
+        return new SqlServer.Dependencies(
                 new LeaderLink(identity.group(), links::channel, threads.eventLoop()),
                 new RemoteSessionService(identity.group(), threads.eventLoop()),
                 log::commitAwaited,
@@ -220,7 +220,7 @@ public final class Node implements AutoCloseable {
     }
 
     /// Releases ballast if the disk is full, because starting needs to write.
-    private static void makeRoom(NodeConfig config) throws IOException {
+    private static void releaseBallast(NodeConfig config) throws IOException {
         var directory = config.directory();
         var ballast = new Ballast(directory, config.raft().diskReserveBytes());
         while (ballast.giveUp(Files.getFileStore(directory).getUsableSpace())) {
@@ -287,10 +287,10 @@ public final class Node implements AutoCloseable {
                         accounts,
                         config.limits(),
                         () -> made(snapshot.make()),
-                        doorkeeper);
+                        authenticators);
         every(SQL_UPKEEP_MILLIS, etcd::lookForDeviation);
         every(1_000, () -> etcd.lookAtAnswers(System.nanoTime()));
-        every(SQL_UPKEEP_MILLIS, () -> lookAtUsers(etcd));
+        every(SQL_UPKEEP_MILLIS, () -> syncUsers(etcd));
         every(config.raft().electionTimeout().toMillis(), etcd::lookForLeader);
         var json = new ArrayList<ServerServiceDefinition>(etcd.definitions());
         json.add(etcd.guarded(watches));
@@ -319,7 +319,7 @@ public final class Node implements AutoCloseable {
                         identity.member(),
                         log,
                         gateway,
-                        shelf,
+                        checkpoints,
                         threads.eventLoop());
         var services =
                 new ArrayList<>(
@@ -333,7 +333,7 @@ public final class Node implements AutoCloseable {
                                 peers.bindService(),
                                 peers.terms(),
                                 peers.coldRanges(),
-                                ties.desk().definition()));
+                                sqlDependencies.remoteSessions().definition()));
         services.addAll(certificates.services());
         return services;
     }
@@ -361,23 +361,23 @@ public final class Node implements AutoCloseable {
     }
 
     /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.
-    private void lookAtGuests() {
+    private void recheckCertificates() {
         if (tls != null) {
             tls.look();
             grpc.look();
-            sql.lookAtGuests();
+            sql.closeUntrusted();
         }
     }
 
-    private void lookForMajority() {
+    private void scheduleMajorityCheck() {
         var majority = new MissingMajority(gateway);
-        every(5_000, () -> threads.upkeep(() -> look(majority)));
+        every(5_000, () -> threads.upkeep(majority::check));
     }
 
-    private void lookAfterDoors(ExposureCheck doors) {
-        every(2_000, () -> threads.upkeep(() -> doors.look(gateway)));
+    private void scheduleSecurityChecks(ExposureCheck exposure) {
+        every(2_000, () -> threads.upkeep(() -> exposure.look(gateway)));
         if (tls != null) {
-            every(10_000, () -> threads.upkeep(this::lookAtGuests));
+            every(10_000, () -> threads.upkeep(this::recheckCertificates));
             var revocations = new SharedRevocations(config.directory(), gateway);
             every(1_000, () -> threads.upkeep(revocations::look));
             every(1_000, () -> threads.upkeep(() -> certificates.run(gateway, links::channel)));
@@ -389,22 +389,14 @@ public final class Node implements AutoCloseable {
 
     /// Runs a task in 10 seconds on an upkeep thread, where it may block: closing a store flushes
     /// it. Does nothing if the node is stopping.
-    private void afterAWhile(Runnable run) {
+    private void runLater(Runnable run) {
         if (!threads.isEnding()) {
             var _ = threads.timer().schedule(() -> threads.upkeep(run), 10, TimeUnit.SECONDS);
         }
     }
 
-    private static void look(MissingMajority majority) {
-        try {
-            majority.look();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
     /// Publishes this member's addresses, which may have changed with a restart.
-    private void publish() {
+    private void publishAddresses() {
         threads.upkeep(() -> {
             try {
                 gateway.members().publish(MemberAddresses.member(identity.member(), config));
@@ -417,37 +409,37 @@ public final class Node implements AutoCloseable {
     }
 
     /// Syncs etcd's users with SQL's roles, unless the last run is still waiting for a statement.
-    private void lookAtUsers(EtcdServices etcd) {
-        if (isLookingAtUsers.compareAndSet(false, true)) {
+    private void syncUsers(EtcdServices etcd) {
+        if (isSyncingUsers.compareAndSet(false, true)) {
             threads.upkeep(() -> {
                 try {
                     etcd.lookAtUsers();
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                 } finally {
-                    isLookingAtUsers.set(false);
+                    isSyncingUsers.set(false);
                 }
             });
         }
     }
 
     /// Runs SQL's upkeep, unless the last run is still busy, such as with a large dropped table.
-    private void lookAfterSql() {
-        if (isLookingAfterSql.compareAndSet(false, true)) {
+    private void runSqlUpkeep() {
+        if (isSqlUpkeepRunning.compareAndSet(false, true)) {
             threads.upkeep(() -> {
                 try {
-                    sql.look();
+                    sql.runUpkeep();
                 } finally {
-                    isLookingAfterSql.set(false);
+                    isSqlUpkeepRunning.set(false);
                 }
             });
         }
     }
 
-    private void tidyShelf() {
+    private void deleteOldCheckpoints() {
         threads.upkeep(() -> {
             try {
-                shelf.tidy();
+                checkpoints.tidy();
             } catch (IOException e) {
                 LOG.warn("an old checkpoint could not be deleted", e);
             }
@@ -460,14 +452,14 @@ public final class Node implements AutoCloseable {
         LOG.info("stops");
         threads.beginEnd();
         try {
-            handOver();
+            transferLeadership();
             sql.drain();
             drain();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         sql.close();
-        ties.link().close();
+        sqlDependencies.link().close();
         gateway.stop();
         http.close();
         watches.close();
@@ -480,7 +472,7 @@ public final class Node implements AutoCloseable {
         LOG.info("stopped");
     }
 
-    private void handOver() throws InterruptedException {
+    private void transferLeadership() throws InterruptedException {
         try {
             if (log.standing().isLeader() && log.membership().voters().size() > 1) {
                 new Switchover(log::standing, log::transferLeadership).run(null, TRANSFER_TIMEOUT);

@@ -23,9 +23,9 @@ final class ApplyRate {
 
     /// @param store the store that is at `lsn`; a new one resets the samples, because a checkpoint
     ///   did not arrive through the log
-    synchronized void add(long nanos, long lsn, Object present) {
-        if (!present.equals(state)) {
-            state = present;
+    synchronized void add(long nanos, long lsn, Object store) {
+        if (!store.equals(state)) {
+            state = store;
             samples.clear();
         }
         var last = samples.peekLast();

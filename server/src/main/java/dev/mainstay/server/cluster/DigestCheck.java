@@ -32,11 +32,11 @@ public final class DigestCheck implements Feed.Listener {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(2);
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
     private static final int KEPT = 1 << 14;
 
     private final Gateway gateway;
-    private final Runnable deviated;
+    private final Runnable onDivergence;
 
     /// A ring buffer of recent states, by log index modulo its size. Guarded by `lock`.
     private final long[] indexes = new long[KEPT];
@@ -55,9 +55,9 @@ public final class DigestCheck implements Feed.Listener {
     private long knownUpTo;
 
     /// @param onDivergence runs when this member is found to differ from the majority
-    public DigestCheck(Gateway gateway, Runnable deviated) {
+    public DigestCheck(Gateway gateway, Runnable onDivergence) {
         this.gateway = gateway;
-        this.deviated = deviated;
+        this.onDivergence = onDivergence;
         gateway.feed().subscribe(this);
     }
 
@@ -68,28 +68,28 @@ public final class DigestCheck implements Feed.Listener {
             return; // a new member, before its first entry
         }
         synchronized (lock) {
-            int place = (int) (digest.index() % KEPT);
-            indexes[place] = digest.index();
-            digests[place] = digest.state();
+            int slot = (int) (digest.index() % KEPT);
+            indexes[slot] = digest.index();
+            digests[slot] = digest.state();
             newest = digest.index();
         }
     }
 
     private String at(long index) {
         synchronized (lock) {
-            int place = (int) (index % KEPT);
-            return indexes[place] == index ? HexFormat.of().toHexDigits(digests[place]) : UNKNOWN;
+            int slot = (int) (index % KEPT);
+            return indexes[slot] == index ? HexFormat.of().toHexDigits(digests[slot]) : UNKNOWN;
         }
     }
 
     /// Responds to the current check and compares the digests. On the leader, also starts a check
     /// every minute in which something was written. Called periodically by one thread, which may
     /// block on the disk.
-    public void look() {
-        long question = question();
-        if (question != answered) {
-            answered = question;
-            put(name(gateway.standing().self()), question + " " + at(question));
+    public void runUpkeep() {
+        long checkIndex = checkIndex();
+        if (checkIndex != answered) {
+            answered = checkIndex;
+            put(name(gateway.standing().self()), checkIndex + " " + at(checkIndex));
         }
         if (gateway.standing().isLeader() && System.nanoTime() - askedNanos > EVERY_NANOS) {
             askedNanos = System.nanoTime();
@@ -99,15 +99,16 @@ public final class DigestCheck implements Feed.Listener {
                 put(QUESTION, String.valueOf(newest()));
             }
         }
-        var own = question <= knownUpTo ? null : ownAnswer(question);
+        var own = checkIndex <= knownUpTo ? null : agreesWithMajority(checkIndex);
         if (Boolean.TRUE.equals(own)) {
             gateway.setDeviant(false);
         } else if (Boolean.FALSE.equals(own)) {
             gateway.setDeviant(true);
             knownUpTo = newest();
             LOG.error(
-                    "what this member held at log index {} is not what the others held", question);
-            deviated.run();
+                    "what this member held at log index {} is not what the others held",
+                    checkIndex);
+            onDivergence.run();
         }
         if (gateway.isDeviant() && System.nanoTime() - askedNanos > AGAIN_NANOS) {
             askedNanos = System.nanoTime();
@@ -116,9 +117,9 @@ public final class DigestCheck implements Feed.Listener {
     }
 
     /// Returns whether this member agrees with the majority; null if that is not known.
-    private @Nullable Boolean ownAnswer(long question) {
+    private @Nullable Boolean agreesWithMajority(long checkIndex) {
         var self = gateway.standing().self().name();
-        return compare(question).stream()
+        return compare(checkIndex).stream()
                 .filter(replica -> replica.member().equals(self))
                 .findFirst()
                 .map(Replica::isSame)
@@ -131,7 +132,7 @@ public final class DigestCheck implements Feed.Listener {
         }
     }
 
-    private long question() {
+    private long checkIndex() {
         var asked = read(QUESTION);
         return asked == null ? 0 : Long.parseLong(asked);
     }
@@ -141,13 +142,15 @@ public final class DigestCheck implements Feed.Listener {
     }
 
     /// Returns each member's result so far for the check at a log index.
-    private List<Replica> compare(long question) {
+    private List<Replica> compare(long checkIndex) {
         var answers = new HashMap<Member, String>();
         var counts = new HashMap<String, Integer>();
         var members = gateway.membership().members();
         for (var member : members) {
             var answer = read(name(member.id()));
-            if (answer != null && answer.startsWith(question + " ") && !answer.endsWith(UNKNOWN)) {
+            if (answer != null
+                    && answer.startsWith(checkIndex + " ")
+                    && !answer.endsWith(UNKNOWN)) {
                 var digest = answer.substring(answer.indexOf(' ') + 1);
                 answers.put(member, digest);
                 counts.merge(digest, 1, Integer::sum);
@@ -163,23 +166,23 @@ public final class DigestCheck implements Feed.Listener {
         for (var member : members) {
             var digest = answers.get(member);
             var isSame = (digest == null || right == null) ? null : (Boolean) digest.equals(right);
-            replicas.add(new Replica(member.id().name(), question, digest, isSame));
+            replicas.add(new Replica(member.id().name(), checkIndex, digest, isSame));
         }
         return replicas;
     }
 
     /// Starts a check now, and waits until all members have responded or the timeout has passed.
-    public List<Replica> ask(Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        long question = newest();
-        put(QUESTION, String.valueOf(question));
+    public List<Replica> checkNow(Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        long checkIndex = newest();
+        put(QUESTION, String.valueOf(checkIndex));
         while (true) {
-            var replicas = compare(question);
+            var replicas = compare(checkIndex);
             boolean isWhole = replicas.stream().allMatch(replica -> replica.digest() != null);
             if (isWhole || System.nanoTime() - end > 0) {
                 return replicas;
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
     }
 

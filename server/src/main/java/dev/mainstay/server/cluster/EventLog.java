@@ -40,11 +40,11 @@ public final class EventLog {
     private final Supplier<LeadershipOffer> offer;
 
     // What [#sample] has observed; its thread only.
-    private final LeaderHistory succession = new LeaderHistory();
+    private final LeaderHistory leaderHistory = new LeaderHistory();
     private long ledTerm;
 
     /// The log index at which nothing was left to record. The thread of [#recordChanges] only.
-    private long lookedAt = -1;
+    private long recordedIndex = -1;
 
     /// Whether an event is being written. Volatile: cleared by the event loop.
     private volatile boolean isWriting;
@@ -72,7 +72,7 @@ public final class EventLog {
         long now = now();
         if (standing.isLeader()) {
             if (standing.term() == ledTerm) {
-                succession.follows(standing.self().name(), ledTerm, now, now);
+                leaderHistory.noteLeader(standing.self().name(), ledTerm, now, now);
                 writeOvertaken();
             } else if (standing.isReady() && !isWriting) {
                 ledTerm = standing.term();
@@ -83,9 +83,9 @@ public final class EventLog {
         long silent = silentMillis.getAsLong();
         var leader = standing.leader();
         if (silent >= 0 && leader != null) {
-            succession.follows(leader.name(), standing.term(), now - silent * 1_000, now);
+            leaderHistory.noteLeader(leader.name(), standing.term(), now - silent * 1_000, now);
         } else if (standing.role() == Role.CANDIDATE) {
-            succession.stands(now);
+            leaderHistory.noteElection(now);
         }
     }
 
@@ -112,7 +112,7 @@ public final class EventLog {
         long term = standing.term();
         long lsn = gateway.store().position().lsn();
         long served = newest == null ? 0 : newest.event().term();
-        var change = succession.leads(self, term, offer.get(), served, lsn, now);
+        var change = leaderHistory.becomeLeader(self, term, offer.get(), served, lsn, now);
         var event = new Event(now, Kind.LEADER, self, term, change.reason(), change);
         writeLeader(event, change);
     }
@@ -163,10 +163,10 @@ public final class EventLog {
     /// periodically by one thread, which may block on the disk.
     ///
     /// @param settings the current cluster-wide SQL settings, by name
-    public void look(Map<String, String> settings) {
+    public void recordChanges(Map<String, String> settings) {
         var standing = gateway.standing();
         long index = gateway.store().position().index();
-        if (index == lookedAt || isWriting) {
+        if (index == recordedIndex || isWriting) {
             return;
         }
         var newest = newest();
@@ -176,7 +176,7 @@ public final class EventLog {
         var voters = gateway.membership().isChanging() ? newest.voters() : voters();
         var change = difference(newest, voters, settings);
         if (change == null) {
-            lookedAt = index;
+            recordedIndex = index;
         } else {
             write(nextName(), change, true, _ -> {});
         }

@@ -20,16 +20,16 @@ final class LeaderHistory {
     /// Notes that a leader is alive.
     ///
     /// @param name may be this node, while it accepts writes
-    void follows(String name, long term, long heard, long now) {
+    void noteLeader(String name, long term, long heard, long now) {
         if (term != last.term) {
-            stands(now);
+            noteElection(now);
             before = last;
         }
         last = new Leader(name, term, heard, 0);
     }
 
     /// Notes that the leader is gone, because this node is a candidate or a new term has begun.
-    void stands(long now) {
+    void noteElection(long now) {
         if (last.missed == 0) {
             last = new Leader(last.name, last.term, last.heard, now);
         }
@@ -38,7 +38,7 @@ final class LeaderHistory {
     /// Describes the change of leader, once this node accepts writes.
     ///
     /// @param served the last earlier term whose leader is known to have accepted writes
-    LeaderChange leads(
+    LeaderChange becomeLeader(
             String name, long term, LeadershipOffer offer, long served, long lsn, long now) {
         // A leader that only passed the leadership on did not end the outage.
         boolean isPassedOn =

@@ -29,12 +29,12 @@ record LocalProgress(
     private static final String QUESTION = "progress";
     private static final int MARK = 'P';
 
-    static byte[] question() {
+    static byte[] request() {
         return QUESTION.getBytes(StandardCharsets.UTF_8);
     }
 
-    static boolean isAskedFor(byte[] question) {
-        return Arrays.equals(question, question());
+    static boolean isRequest(byte[] question) {
+        return Arrays.equals(question, request());
     }
 
     /// @param paused the position at which replay is paused; null if it is not
@@ -68,11 +68,11 @@ record LocalProgress(
     }
 
     /// Returns null if the member did not answer, or does not know the request.
-    static @Nullable LocalProgress decode(byte @Nullable [] told) {
-        if (told == null || told.length == 0 || told[0] != MARK) {
+    static @Nullable LocalProgress decode(byte @Nullable [] response) {
+        if (response == null || response.length == 0 || response[0] != MARK) {
             return null;
         }
-        var in = new ByteSource(told);
+        var in = new ByteSource(response);
         var _ = in.int8();
         return new LocalProgress(
                 in.int64(),

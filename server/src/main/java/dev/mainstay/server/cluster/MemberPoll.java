@@ -21,21 +21,21 @@ public final class MemberPoll {
 
     /// Sends a request to one member and blocks for the response, with a timeout of its own.
     @FunctionalInterface
-    public interface Way {
-        byte[] ask(Member member, byte[] question);
+    public interface Transport {
+        byte[] ask(Member member, byte[] request);
     }
 
     /// Returns the responses by member name; empty for a member that does not answer in time.
     static SortedMap<String, byte[]> ask(
-            List<Member> members, Way way, byte[] question, Duration patience)
+            List<Member> members, Transport transport, byte[] request, Duration timeout)
             throws InterruptedException {
         var open = new HashMap<String, Future<byte[]>>();
         for (var member : members) {
-            var answer = new FutureTask<>(() -> way.ask(member, question));
+            var answer = new FutureTask<>(() -> transport.ask(member, request));
             Thread.ofVirtual().name("sql-members").start(answer);
             open.put(member.id().name(), answer);
         }
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         var answers = new TreeMap<String, byte[]>();
         for (var asked : open.entrySet()) {
             answers.put(asked.getKey(), await(asked.getValue(), end));

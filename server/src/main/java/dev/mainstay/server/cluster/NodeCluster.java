@@ -39,36 +39,39 @@ public final class NodeCluster implements Cluster {
     private volatile Supplier<List<SignOnRule>> rules = List::of;
 
     /// Volatile: set once at startup, before the first query.
-    private volatile MemberPoll.Way way = (_, _) -> MemberPoll.NO_ANSWER;
+    private volatile MemberPoll.Transport transport = (_, _) -> MemberPoll.NO_ANSWER;
 
     private final PositionHistory past = new PositionHistory();
 
-    private final ApplyRate throughput = new ApplyRate();
+    private final ApplyRate applyRate = new ApplyRate();
 
-    private final EventLog chronicle;
+    private final EventLog eventLog;
 
-    private final DigestCheck comparison;
+    private final DigestCheck digestCheck;
 
-    private final LogStatistics vitals;
+    private final LogStatistics logStatistics;
 
     /// Volatile: set once, by the thread that starts the node.
     private volatile Supplier<String> joinOptions = () -> "";
 
     public NodeCluster(
-            Gateway gateway, EventLog chronicle, DigestCheck comparison, LogStatistics vitals) {
+            Gateway gateway,
+            EventLog eventLog,
+            DigestCheck digestCheck,
+            LogStatistics logStatistics) {
         this.gateway = gateway;
-        this.vitals = vitals;
-        this.comparison = comparison;
-        this.chronicle = chronicle;
+        this.logStatistics = logStatistics;
+        this.digestCheck = digestCheck;
+        this.eventLog = eventLog;
     }
 
     /// Samples this node's position. The more often it is called, the more exact is the lag that
     /// [#nodes] reports.
-    public void look() {
+    public void samplePosition() {
         var store = gateway.store();
         var now = store.position();
         past.add(now);
-        throughput.add(System.nanoTime(), now.lsn(), store);
+        applyRate.add(System.nanoTime(), now.lsn(), store);
     }
 
     @Override
@@ -83,18 +86,18 @@ public final class NodeCluster implements Cluster {
     }
 
     /// Sets the source of `pg_hba_file_rules`.
-    public void showRules(Supplier<List<SignOnRule>> shown) {
+    public void setHbaRules(Supplier<List<SignOnRule>> shown) {
         rules = shown;
     }
 
     /// Sets the options that follow the address in the command that starts a new member.
-    public void joinWith(Supplier<String> options) {
+    public void setJoinOptions(Supplier<String> options) {
         joinOptions = options;
     }
 
     /// Sets how requests reach the members.
-    public void askBy(MemberPoll.Way asked) {
-        way = asked;
+    public void setTransport(MemberPoll.Transport asked) {
+        transport = asked;
     }
 
     @Override
@@ -109,7 +112,7 @@ public final class NodeCluster implements Cluster {
 
     private SortedMap<String, byte[]> ask(List<Member> members, byte[] question) {
         try {
-            return MemberPoll.ask(members, way, question, ASK_TIMEOUT);
+            return MemberPoll.ask(members, transport, question, ASK_TIMEOUT);
         } catch (InterruptedException _) {
             throw stopped();
         }
@@ -122,7 +125,7 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public List<Node> nodes() {
-        look();
+        samplePosition();
         try {
             var reports = gateway.members().ask(ASK_TIMEOUT);
             var up =
@@ -130,25 +133,25 @@ public final class NodeCluster implements Cluster {
                             .filter(r -> r.applied() >= 0)
                             .map(MemberReport::member)
                             .toList();
-            var told = MemberPoll.ask(up, way, LocalProgress.question(), ASK_TIMEOUT);
-            look();
+            var progress = MemberPoll.ask(up, transport, LocalProgress.request(), ASK_TIMEOUT);
+            samplePosition();
             return reports.stream()
-                    .map(r -> node(r, LocalProgress.decode(told.get(r.member().id().name()))))
+                    .map(r -> node(r, LocalProgress.decode(progress.get(r.member().id().name()))))
                     .toList();
         } catch (InterruptedException e) {
             throw stopped();
         }
     }
 
-    private Node node(MemberReport report, @Nullable LocalProgress told) {
+    private Node node(MemberReport report, @Nullable LocalProgress progress) {
         var member = report.member();
-        long shown = told == null ? report.applied() : told.shown().index();
+        long shown = progress == null ? report.applied() : progress.shown().index();
         var rounded = shown < 0 ? null : past.lsn(shown);
         return new Node(
                 member.id().name(),
                 report.role(),
                 report.term(),
-                told == null ? rounded : (Long) told.shown().lsn(),
+                progress == null ? rounded : (Long) progress.shown().lsn(),
                 shown < 0 ? null : lagMicros(shown),
                 report.lag(),
                 report.version(),
@@ -159,7 +162,7 @@ public final class NodeCluster implements Cluster {
                         member.httpAddress()),
                 !gateway.membership().isReplica(member.id()),
                 sender(member.id()),
-                told == null ? null : intake(told));
+                progress == null ? null : intake(progress));
     }
 
     private @Nullable Long lagMicros(long index) {
@@ -169,45 +172,45 @@ public final class NodeCluster implements Cluster {
                 : (Long) Math.max(0, System.currentTimeMillis() * 1_000 - since);
     }
 
-    private Intake intake(LocalProgress told) {
-        var applied = told.applied();
-        var flushed = past.lsn(told.flushed());
+    private Intake intake(LocalProgress progress) {
+        var applied = progress.applied();
+        var flushed = past.lsn(progress.flushed());
         return new Intake(
                 Math.max(applied.lsn(), flushed == null ? 0 : flushed),
-                lagMicros(told.flushed()),
-                told.stalenessMillis(),
-                told.isCopying(),
-                told.format(),
+                lagMicros(progress.flushed()),
+                progress.stalenessMillis(),
+                progress.isCopying(),
+                progress.format(),
                 new Applied(
                         applied.index() + 1,
                         applied.revision(),
                         applied.lsn(),
-                        Math.max(0, told.committed() - applied.index()),
+                        Math.max(0, progress.committed() - applied.index()),
                         applied.micros() - EPOCH_MICROS),
-                told.rate());
+                progress.rate());
     }
 
     /// Returns the handler of the requests that members send through [#setTransport].
     ///
     /// @param isCopying whether this node is fetching a checkpoint from the leader
     /// @param sessions handles the requests about sessions
-    public UnaryOperator<byte[]> answers(
+    public UnaryOperator<byte[]> requestHandler(
             ReplayControl replay, BooleanSupplier isCopying, UnaryOperator<byte[]> sessions) {
         return question ->
-                LocalProgress.isAskedFor(question)
+                LocalProgress.isRequest(question)
                         ? LocalProgress.of(
                                         gateway,
                                         replay.position(),
                                         isCopying.getAsBoolean(),
-                                        throughput.rate())
+                                        applyRate.rate())
                                 .encode()
                         : sessions.apply(question);
     }
 
     /// Returns the newest format that a member's running build reads; 0 if it does not answer.
     public int runningFormat(Member member) {
-        var told = ask(List.of(member), LocalProgress.question()).get(member.id().name());
-        var progress = LocalProgress.decode(told);
+        var response = ask(List.of(member), LocalProgress.request()).get(member.id().name());
+        var progress = LocalProgress.decode(response);
         return progress == null ? 0 : progress.format();
     }
 
@@ -332,9 +335,9 @@ public final class NodeCluster implements Cluster {
     }
 
     @Override
-    public List<Replica> verify(Duration patience) {
+    public List<Replica> verify(Duration timeout) {
         try {
-            return comparison.ask(patience);
+            return digestCheck.checkNow(timeout);
         } catch (InterruptedException e) {
             throw stopped();
         }
@@ -342,17 +345,17 @@ public final class NodeCluster implements Cluster {
 
     @Override
     public List<Step> commitSteps() {
-        return vitals.commitSteps(gateway.applyTimes());
+        return logStatistics.commitSteps(gateway.applyTimes());
     }
 
     @Override
     public List<LogFile> logFiles() {
-        return vitals.logFiles();
+        return logStatistics.logFiles();
     }
 
     @Override
     public List<Event> events() {
-        return chronicle.all();
+        return eventLog.all();
     }
 
     @Override
@@ -371,40 +374,40 @@ public final class NodeCluster implements Cluster {
     }
 
     @Override
-    public @Nullable String switchOver(@Nullable String target, Duration patience) {
-        return handOver(heir(target), patience);
+    public @Nullable String switchOver(@Nullable String target, Duration timeout) {
+        return transferLeadership(transferTarget(target), timeout);
     }
 
     @Override
-    public void beginSwitchOver(@Nullable String target, Duration patience) {
-        var heir = heir(target);
+    public void beginSwitchOver(@Nullable String target, Duration timeout) {
+        var targetId = transferTarget(target);
         Thread.ofVirtual()
                 .name("switchover")
                 .start(() -> {
                     try {
-                        var _ = handOver(heir, patience);
+                        var _ = transferLeadership(targetId, timeout);
                     } catch (SqlException e) {
                         LOG.warn("{}: {}", e.getMessage(), e.fields().detail());
                     }
                 });
     }
 
-    private @Nullable MemberId heir(@Nullable String target) {
-        var heir = target == null ? null : member(target).id();
-        if (heir != null && gateway.membership().isReplica(heir)) {
+    private @Nullable MemberId transferTarget(@Nullable String target) {
+        var targetId = target == null ? null : member(target).id();
+        if (targetId != null && gateway.membership().isReplica(targetId)) {
             throw new SqlException(
                             SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-                            "member \"" + heir.name() + "\" cannot lead: it has no vote")
-                    .withHint("SELECT ha.promote_member('" + heir.name() + "') gives it one.");
+                            "member \"" + targetId.name() + "\" cannot lead: it has no vote")
+                    .withHint("SELECT ha.promote_member('" + targetId.name() + "') gives it one.");
         }
-        return heir;
+        return targetId;
     }
 
-    private @Nullable String handOver(@Nullable MemberId heir, Duration patience) {
+    private @Nullable String transferLeadership(@Nullable MemberId targetId, Duration timeout) {
         try {
             var leader =
                     new Switchover(gateway::standing, gateway.members()::transferLeadership)
-                            .run(heir, patience);
+                            .run(targetId, timeout);
             return leader == null ? null : leader.name();
         } catch (LogOperationException e) {
             throw failed(e, "the leadership was not handed over");

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// step down before its target is elected, and then any member can win.
 public final class Switchover {
 
-    private static final long LOOK_MILLIS = 5;
+    private static final long POLL_MILLIS = 5;
 
     private final Supplier<MemberStatus> standing;
     private final Transfer transfer;
@@ -20,7 +20,7 @@ public final class Switchover {
     /// Asks the current leader to transfer the leadership; to any member if `target` is null.
     @FunctionalInterface
     public interface Transfer {
-        void to(@Nullable MemberId heir, Duration patience)
+        void to(@Nullable MemberId target, Duration timeout)
                 throws LogOperationException, InterruptedException;
     }
 
@@ -32,34 +32,34 @@ public final class Switchover {
     /// Returns the new leader, or null after the timeout.
     ///
     /// @param target null for any member but the current leader
-    public @Nullable MemberId run(@Nullable MemberId heir, Duration patience)
+    public @Nullable MemberId run(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         MemberId old = null;
         MemberId asked = null;
-        for (long left = patience.toNanos(); left > 0; left = end - System.nanoTime()) {
+        for (long left = timeout.toNanos(); left > 0; left = end - System.nanoTime()) {
             var now = standing.get();
             var leader = now.leader();
             if (leader != null) {
                 old = old == null ? leader : old;
-                boolean isWanted = heir == null ? !leader.equals(old) : leader.equals(heir);
+                boolean isWanted = target == null ? !leader.equals(old) : leader.equals(target);
                 // This node counts as the leader only once it has applied all earlier terms.
                 if (isWanted && (!leader.equals(now.self()) || now.isReady())) {
                     return leader;
                 }
-                if (!isWanted && !leader.equals(asked) && isOffered(heir, left)) {
+                if (!isWanted && !leader.equals(asked) && tryTransfer(target, left)) {
                     asked = leader;
                 }
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
         return null;
     }
 
-    private boolean isOffered(@Nullable MemberId heir, long nanos)
+    private boolean tryTransfer(@Nullable MemberId target, long nanos)
             throws LogOperationException, InterruptedException {
         try {
-            transfer.to(heir, Duration.ofNanos(nanos));
+            transfer.to(target, Duration.ofNanos(nanos));
             return true;
         } catch (LogOperationException e) {
             if (e.kind() == Kind.NOT_LEADER || e.kind() == Kind.TIMED_OUT) {

@@ -61,16 +61,16 @@ final class AccessGuard implements ServerInterceptor {
     private final AdministratorCheck administrators;
     private final AccountStore book;
     private final Gateway gateway;
-    private final Authenticators doorkeeper;
+    private final Authenticators authenticators;
     private final ResponseHeaders headers;
     private final ThrottledAudit audit = new ThrottledAudit();
 
-    AccessGuard(AccountStore book, Gateway gateway, Authenticators doorkeeper) {
-        this.doorkeeper = doorkeeper;
+    AccessGuard(AccountStore book, Gateway gateway, Authenticators authenticators) {
+        this.authenticators = authenticators;
         this.book = book;
         this.gateway = gateway;
         this.headers = new ResponseHeaders(gateway);
-        this.administrators = new AdministratorCheck(book, gateway, doorkeeper);
+        this.administrators = new AdministratorCheck(book, gateway, authenticators);
     }
 
     @Override
@@ -86,8 +86,8 @@ final class AccessGuard implements ServerInterceptor {
                         Context.current().withValue(ADDRESS, from), call, headers, next);
             }
             case MEMBER ->
-                    !doorkeeper.checksMembers()
-                                    || doorkeeper.mayBeMember(
+                    !authenticators.checksMembers()
+                                    || authenticators.mayBeMember(
                                             CallOrigin.of(call.getAttributes(), headers).shown())
                             ? next.startCall(call, headers)
                             : refuse(call, headers, NOT_A_MEMBER);
@@ -100,7 +100,7 @@ final class AccessGuard implements ServerInterceptor {
     }
 
     private <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Metadata headers, Status why) {
-        var caller = Caller.of(doorkeeper, call.getAttributes(), headers);
+        var caller = Caller.of(authenticators, call.getAttributes(), headers);
         auditRefusal(call, caller.auditName(Accounts.NONE), caller, why);
         call.close(why, new Metadata());
         return new ServerCall.Listener<>() {};
@@ -134,7 +134,7 @@ final class AccessGuard implements ServerInterceptor {
 
         Guarded(ServerCall<Q, A> call, Metadata headers, boolean needsAdministrator) {
             super(call);
-            this.caller = Caller.of(doorkeeper, call.getAttributes(), headers);
+            this.caller = Caller.of(authenticators, call.getAttributes(), headers);
             this.needsAdministrator = needsAdministrator;
         }
 

@@ -16,19 +16,19 @@ final class AccountMonitors implements MonitorAccess {
 
     private final AccountStore book;
     private final PasswordChecks signOns;
-    private final Authenticators doorkeeper;
+    private final Authenticators authenticators;
 
-    AccountMonitors(AccountStore book, PasswordChecks signOns, Authenticators doorkeeper) {
+    AccountMonitors(AccountStore book, PasswordChecks signOns, Authenticators authenticators) {
         this.book = book;
         this.signOns = signOns;
-        this.doorkeeper = doorkeeper;
+        this.authenticators = authenticators;
     }
 
     @Override
     public boolean admit(@Nullable String authorization, @Nullable String operator, String from)
             throws InterruptedException {
         var accounts = book.now();
-        if (!accounts.isOn() || doorkeeper.isOperator(operator)) {
+        if (!accounts.isOn() || authenticators.isOperator(operator)) {
             return true;
         }
         if (authorization == null) {

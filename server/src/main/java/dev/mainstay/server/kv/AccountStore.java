@@ -86,8 +86,8 @@ final class AccountStore {
     }
 
     /// Whether TLS or passwords are in use, so that only administrators may administer.
-    boolean isProtected(Authenticators doorkeeper) {
-        return doorkeeper.tls() != null || page().joint.hasPasswords();
+    boolean isProtected(Authenticators authenticators) {
+        return authenticators.tls() != null || page().joint.hasPasswords();
     }
 
     /// The names of SQL's superusers that may log in.

@@ -22,13 +22,13 @@ record Caller(
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    static Caller of(Authenticators doorkeeper, Attributes call, Metadata headers) {
+    static Caller of(Authenticators authenticators, Attributes call, Metadata headers) {
         var token = headers.get(TOKEN);
         return new Caller(
-                doorkeeper,
+                authenticators,
                 CallOrigin.of(call, headers),
                 token == null ? headers.get(AUTHORIZATION) : token,
-                doorkeeper.isOperator(headers.get(OPERATOR)));
+                authenticators.isOperator(headers.get(OPERATOR)));
     }
 
     /// The user whose permissions count; null if the caller gives no name. Operators and members

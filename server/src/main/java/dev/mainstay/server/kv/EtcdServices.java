@@ -34,7 +34,7 @@ public final class EtcdServices {
             SqlUsers sql,
             NodeConfig.Limits limits,
             SnapshotSource snapshots,
-            Authenticators doorkeeper) {
+            Authenticators authenticators) {
         this.leaderRequired = new LeaderRequired(gateway);
         this.learnerLimits = new LearnerLimits(gateway);
         this.deviation = new DivergenceGuard(gateway);
@@ -42,9 +42,9 @@ public final class EtcdServices {
         this.limits = limits;
         this.gateway = gateway;
         this.book = new AccountStore(gateway, sql, limits.requestTimeout().toNanos());
-        var signOns = new PasswordChecks(book, doorkeeper.attempts());
-        this.access = new AccessGuard(book, gateway, doorkeeper);
-        this.monitors = new AccountMonitors(book, signOns, doorkeeper);
+        var signOns = new PasswordChecks(book, authenticators.attempts());
+        this.access = new AccessGuard(book, gateway, authenticators);
+        this.monitors = new AccountMonitors(book, signOns, authenticators);
         this.services =
                 services(
                         gateway,
@@ -55,7 +55,7 @@ public final class EtcdServices {
                                 book,
                                 new UserChanges(book, sql),
                                 signOns),
-                        doorkeeper.tls() != null);
+                        authenticators.tls() != null);
     }
 
     private static List<BindableService> services(

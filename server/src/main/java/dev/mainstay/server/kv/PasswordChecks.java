@@ -15,11 +15,11 @@ final class PasswordChecks {
     private static final Duration MAJORITY_WAIT = Duration.ofSeconds(1);
 
     private final AccountStore book;
-    private final LoginThrottle attempts;
+    private final LoginThrottle throttle;
 
-    PasswordChecks(AccountStore book, LoginThrottle attempts) {
+    PasswordChecks(AccountStore book, LoginThrottle throttle) {
         this.book = book;
-        this.attempts = attempts;
+        this.throttle = throttle;
     }
 
     /// Returns a token. Before `auth enable` only users with a password get one, by which
@@ -34,7 +34,7 @@ final class PasswordChecks {
         if (accounts.tokenKey().isEmpty()) {
             accounts = accounts.withTokenKey(book.withTokenKey().tokenKey());
         }
-        attempts.succeeded("etcd", name, from, "password");
+        throttle.succeeded("etcd", name, from, "password");
         return AuthTokens.give(accounts, name, System.currentTimeMillis());
     }
 
@@ -53,7 +53,7 @@ final class PasswordChecks {
         try {
             return book.newest();
         } catch (Rejection noMajority) {
-            attempts.failed("etcd", name, from, "not accepted by this node, which has no majority");
+            throttle.failed("etcd", name, from, "not accepted by this node, which has no majority");
             throw noMajority;
         }
     }
@@ -78,7 +78,7 @@ final class PasswordChecks {
             throw new Rejection(EtcdError.NO_PASSWORD_USER);
         }
         if (!isRight(accounts, name, password)) {
-            attempts.failed("etcd", name, from, "wrong password, or no such user");
+            throttle.failed("etcd", name, from, "wrong password, or no such user");
             throw new Rejection(EtcdError.AUTH_FAILED);
         }
     }

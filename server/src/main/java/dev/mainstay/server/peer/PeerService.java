@@ -45,7 +45,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     private final MemberId self;
     private final ReplicatedLog log;
     private final GroupGateway gateway;
-    private final ServedCheckpoints shelf;
+    private final ServedCheckpoints checkpoints;
     private final Executor eventLoop;
 
     public PeerService(
@@ -53,13 +53,13 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
             MemberId self,
             ReplicatedLog log,
             GroupGateway gateway,
-            ServedCheckpoints shelf,
+            ServedCheckpoints checkpoints,
             Executor eventLoop) {
         this.group = group;
         this.self = self;
         this.log = log;
         this.gateway = gateway;
-        this.shelf = shelf;
+        this.checkpoints = checkpoints;
         this.eventLoop = eventLoop;
     }
 
@@ -424,7 +424,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                 .name("checkpoint")
                 .start(() -> {
                     try {
-                        var opened = shelf.open(request.getCheckpoint());
+                        var opened = checkpoints.open(request.getCheckpoint());
                         eventLoop.execute(() -> answer(answer, opened));
                     } catch (IOException e) {
                         fail(answer, e);
@@ -435,7 +435,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     @Override
     public void readCheckpoint(
             ReadCheckpointRequest request, StreamObserver<CheckpointChunk> answer) {
-        shelf.read(request, (ServerCallStreamObserver<CheckpointChunk>) answer);
+        checkpoints.read(request, (ServerCallStreamObserver<CheckpointChunk>) answer);
     }
 
     @Override
@@ -444,7 +444,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         gateway.storageThreads()
                 .execute(() -> {
                     try {
-                        shelf.close(request.getCheckpoint());
+                        checkpoints.close(request.getCheckpoint());
                         eventLoop.execute(
                                 () -> answer(answer, CloseCheckpointResponse.getDefaultInstance()));
                     } catch (IOException e) {

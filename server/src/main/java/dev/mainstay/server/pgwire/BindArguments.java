@@ -73,12 +73,14 @@ final class BindArguments implements BoundArguments {
             };
         } catch (SqlException e) {
             throw e.withWhere(
-                    place(index, format == 0 && e.state() != SqlState.CHARACTER_NOT_IN_REPERTOIRE));
+                    errorContext(
+                            index,
+                            format == 0 && e.state() != SqlState.CHARACTER_NOT_IN_REPERTOIRE));
         }
     }
 
     /// Returns the error context for a parameter, without its value, which may be a secret.
-    private String place(int index, boolean isRead) {
+    private String errorContext(int index, boolean isRead) {
         var name = portal.isEmpty() ? "unnamed portal" : "portal \"" + portal + "\"";
         return name + " parameter $" + (index + 1) + (isRead ? " = '...'" : "");
     }

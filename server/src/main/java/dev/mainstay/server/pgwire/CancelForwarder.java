@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /// Forwards a CancelRequest to the node that has the session, because a load balancer may deliver
 /// it to any node.
-public final class CancelForwarder implements PgPort.Elsewhere {
+public final class CancelForwarder implements PgPort.RemoteCancel {
 
     private static final Logger LOG = LoggerFactory.getLogger(CancelForwarder.class);
     private static final int CANCEL = 80_877_102;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's counterpart is `auth.c`.
 final class ClientAuthentication {
 
-    private static final String DOOR = "sql";
+    private static final String PORT_NAME = "sql";
     private static final int OK = 0;
     private static final int PASSWORD = 3;
     private static final int SASL = 10;
@@ -31,10 +31,10 @@ final class ClientAuthentication {
 
     private final MessageReader in;
     private final MessageWriter out;
-    private final LoginThrottle attempts;
+    private final LoginThrottle throttle;
 
     /// The common name in the client's certificate.
-    private final @Nullable String shown;
+    private final @Nullable String certificateName;
 
     /// See [dev.mainstay.server.security.Tls#endPoint].
     private final byte @Nullable [] endPoint;
@@ -42,34 +42,35 @@ final class ClientAuthentication {
     ClientAuthentication(
             MessageReader in,
             MessageWriter out,
-            LoginThrottle attempts,
-            @Nullable String shown,
+            LoginThrottle throttle,
+            @Nullable String certificateName,
             byte @Nullable [] endPoint) {
         this.endPoint = endPoint;
         this.in = in;
         this.out = out;
-        this.attempts = attempts;
-        this.shown = shown;
+        this.throttle = throttle;
+        this.certificateName = certificateName;
     }
 
     /// Runs the authentication exchange, and returns the client's role.
     ///
     /// @param rule null if no rule matches the client
-    Role enter(Guest guest, @Nullable HbaRule rule, CatalogView catalog) throws IOException {
-        var from = guest.address().getHostAddress();
+    Role authenticate(Guest client, @Nullable HbaRule rule, CatalogView catalog)
+            throws IOException {
+        var from = client.address().getHostAddress();
         try {
-            var role = admitted(guest, rule, catalog);
-            attempts.succeeded(DOOR, guest.user(), from, rule == null ? "" : rule.method());
+            var role = verify(client, rule, catalog);
+            throttle.succeeded(PORT_NAME, client.user(), from, rule == null ? "" : rule.method());
             out.begin('R').putInt(OK).finish();
             return role;
         } catch (SqlException e) {
             var why = String.valueOf(e.getMessage());
             if (e.state() != SqlState.INVALID_PASSWORD) {
-                Audit.refused(DOOR, guest.user(), from, why);
+                Audit.refused(PORT_NAME, client.user(), from, why);
                 throw e;
             }
             try {
-                attempts.failed(DOOR, guest.user(), from, why);
+                throttle.failed(PORT_NAME, client.user(), from, why);
             } catch (InterruptedException _) {
                 throw new InterruptedIOException("the node stops");
             }
@@ -77,24 +78,25 @@ final class ClientAuthentication {
         }
     }
 
-    private Role admitted(Guest guest, @Nullable HbaRule rule, CatalogView catalog)
+    private Role verify(Guest client, @Nullable HbaRule rule, CatalogView catalog)
             throws IOException {
         if (rule == null) {
-            throw refused("no pg_hba.conf entry for " + described(guest));
+            throw refused("no pg_hba.conf entry for " + described(client));
         }
-        var user = guest.user();
-        if (rule.certificate() != Certificate.NONE && shown == null) {
+        var user = client.user();
+        if (rule.certificate() != Certificate.NONE && certificateName == null) {
             throw refused("connection requires a valid client certificate");
         }
         var role = catalog.role(user);
         switch (rule.method()) {
             case "trust", "cert" -> {}
             case "reject" ->
-                    throw refused("pg_hba.conf rejects connection for " + described(guest));
-            case "password" -> require(saysPassword(role), rule, user);
+                    throw refused("pg_hba.conf rejects connection for " + described(client));
+            case "password" -> require(checkCleartextPassword(role), rule, user);
             default -> checkPassword(user, role, catalog, rule);
         }
-        boolean isNamed = rule.certificate() != Certificate.OWN_NAME || user.equals(shown);
+        boolean isNamed =
+                rule.certificate() != Certificate.OWN_NAME || user.equals(certificateName);
         require(isNamed, rule, user);
         if (role == null) {
             throw refused("role \"" + user + "\" does not exist");
@@ -105,13 +107,13 @@ final class ClientAuthentication {
         return role;
     }
 
-    private static String described(Guest guest) {
+    private static String described(Guest client) {
         return "host \"%s\", user \"%s\", database \"%s\", %s"
                 .formatted(
-                        guest.address().getHostAddress(),
-                        guest.user(),
-                        guest.database(),
-                        guest.isEncrypted() ? "SSL encryption" : "no encryption");
+                        client.address().getHostAddress(),
+                        client.user(),
+                        client.database(),
+                        client.isEncrypted() ? "SSL encryption" : "no encryption");
     }
 
     private static SqlException refused(String message) {
@@ -162,7 +164,7 @@ final class ClientAuthentication {
     }
 
     /// Asks for the password in clear text and checks it, for clients without SCRAM.
-    private boolean saysPassword(@Nullable Role role) throws IOException {
+    private boolean checkCleartextPassword(@Nullable Role role) throws IOException {
         out.begin('R').putInt(PASSWORD).finish();
         out.flush();
         expectAnswer("password");
@@ -205,7 +207,7 @@ final class ClientAuthentication {
     }
 
     private void expectAnswer(String what) throws IOException {
-        int type = in.message();
+        int type = in.readMessage();
         if (type == -1) {
             throw new ProtocolViolation("the client hung up");
         }

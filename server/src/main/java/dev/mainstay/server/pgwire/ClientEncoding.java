@@ -72,7 +72,7 @@ record ClientEncoding(String name, Charset charset) {
     }
 
     /// Encodes a message or a name; a character without an equivalent becomes a question mark.
-    byte[] encodeFreely(String text) {
+    byte[] encodeLossy(String text) {
         return text.replace('\0', ' ').getBytes(charset);
     }
 

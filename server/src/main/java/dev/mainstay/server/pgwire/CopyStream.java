@@ -87,7 +87,7 @@ final class CopyStream {
         }
 
         private void next() throws IOException {
-            int type = in.stream();
+            int type = in.beginStreaming();
             if (type == 'd') {
                 isInside = true;
                 return;

@@ -43,8 +43,8 @@ final class ErrorMessage {
         field(out, 'D', fields.detail(), encoding);
         field(out, 'H', fields.hint(), encoding);
         if (fields.position() > 0) {
-            char place = fields.query() == null ? 'P' : 'p';
-            field(out, place, Integer.toString(fields.position()), encoding);
+            char code = fields.query() == null ? 'P' : 'p';
+            field(out, code, Integer.toString(fields.position()), encoding);
         }
         field(out, 'q', fields.query(), encoding);
         field(out, 'W', fields.where(), encoding);
@@ -61,7 +61,7 @@ final class ErrorMessage {
     private static void field(
             MessageWriter out, char letter, @Nullable String text, ClientEncoding encoding) {
         if (text != null) {
-            out.put(letter).put(encoding.encodeFreely(text)).put(0);
+            out.put(letter).put(encoding.encodeLossy(text)).put(0);
         }
     }
 }

@@ -22,7 +22,7 @@ final class MessageDispatcher {
     }
 
     /// Returns whether ReadyForQuery follows this message, even if it fails.
-    static boolean isCycle(int type) {
+    static boolean needsReadyForQuery(int type) {
         return type == 'Q' || type == 'S' || type == 'F';
     }
 
@@ -46,19 +46,19 @@ final class MessageDispatcher {
             case 'F' -> throw SqlException.unsupported("the function call message");
             // Left over from a COPY that failed.
             case 'd', 'c', 'f' -> {}
-            default -> throw new Unknown(type);
+            default -> throw new UnknownMessageException(type);
         }
-        return isCycle(type);
+        return needsReadyForQuery(type);
     }
 
     /// An unknown message type, after which the stream cannot be trusted.
-    static final class Unknown extends IOException {
+    static final class UnknownMessageException extends IOException {
 
         private static final long serialVersionUID = 1;
 
         private final int type;
 
-        Unknown(int type) {
+        UnknownMessageException(int type) {
             super("invalid frontend message type " + type);
             this.type = type;
         }
@@ -85,7 +85,7 @@ final class MessageDispatcher {
         }
         in.finish();
         session.parse(name, text, types);
-        out.signal('1');
+        out.writeEmpty('1');
     }
 
     private void bind() throws IOException {
@@ -95,7 +95,7 @@ final class MessageDispatcher {
         var formats = BindArguments.formats(in);
         in.finish();
         session.bind(portal, statement, arguments, formats);
-        out.signal('2');
+        out.writeEmpty('2');
     }
 
     private void describe() throws IOException {
@@ -118,7 +118,7 @@ final class MessageDispatcher {
             out.finish();
         }
         if (described.columns() == null) {
-            out.signal('n');
+            out.writeEmpty('n');
         } else {
             client.columns(described.columns(), described.formats());
         }
@@ -128,7 +128,7 @@ final class MessageDispatcher {
         var name = in.getText(client.encoding());
         int max = in.getInt();
         in.finish();
-        client.prepareTexts();
+        client.captureFormats();
         session.execute(name, Math.max(0, max));
     }
 
@@ -141,6 +141,6 @@ final class MessageDispatcher {
             case 'P' -> session.closePortal(name);
             default -> throw MessageReader.violation("invalid CLOSE message subtype " + kind);
         }
-        out.signal('3');
+        out.writeEmpty('3');
     }
 }

@@ -14,13 +14,13 @@ final class MessageReader {
 
     private static final int INITIAL = 8 << 10;
     private static final int KEPT_MAX = 64 << 10;
-    private static final int STRANGER_MAX = 4 << 10;
+    private static final int UNAUTHENTICATED_MAX = 4 << 10;
 
     /// A message is in memory three times: as bytes, as the statement's text, and as a value in it.
     private static final int COPIES = 3;
 
     private InputStream stream;
-    private final MessageBudget room;
+    private final MessageBudget budget;
     private final ClientWaitTimer waiting;
     private byte[] buffer = new byte[INITIAL];
 
@@ -40,12 +40,12 @@ final class MessageReader {
     private int type;
 
     /// Small until the client is authenticated, so that it cannot fill the heap.
-    private int messageMax = STRANGER_MAX;
+    private int messageMax = UNAUTHENTICATED_MAX;
 
-    MessageReader(InputStream stream, MessageBudget room, ClientWaitTimer waiting) {
+    MessageReader(InputStream stream, MessageBudget budget, ClientWaitTimer waiting) {
         this.stream = stream;
         this.waiting = waiting;
-        this.room = room;
+        this.budget = budget;
     }
 
     /// Returns whether the client's next byte is `first`, without consuming it.
@@ -71,7 +71,7 @@ final class MessageReader {
     }
 
     /// Lifts the size limit for unauthenticated clients.
-    void trust() {
+    void allowLargeMessages() {
         messageMax = Integer.MAX_VALUE;
     }
 
@@ -81,7 +81,7 @@ final class MessageReader {
     }
 
     /// Reads a startup packet, which has no type byte. Returns its length without the length word.
-    int packet(int max) throws IOException {
+    int readStartupPacket(int max) throws IOException {
         release();
         fill(4);
         int length = intAt(next) - 4;
@@ -94,7 +94,7 @@ final class MessageReader {
     }
 
     /// Waits for the next message. Returns its type, or -1 if the client has disconnected.
-    int message() throws IOException {
+    int readMessage() throws IOException {
         release();
         if (isStreaming) {
             // A COPY failed in the middle of this message.
@@ -112,7 +112,7 @@ final class MessageReader {
             throw new ProtocolViolation("invalid message length");
         }
         if (length > KEPT_MAX) {
-            if (!room.reserve(length)) {
+            if (!budget.reserve(length)) {
                 skip(length);
                 throw new SqlException(SqlState.OUT_OF_MEMORY, "out of memory")
                         .withDetail(
@@ -141,7 +141,7 @@ final class MessageReader {
 
     /// Begins a COPY message, which may be larger than memory, and returns its type. [#read] then
     /// delivers the body in pieces.
-    int stream() throws IOException {
+    int beginStreaming() throws IOException {
         release();
         fill(5);
         type = buffer[next] & 0xFF;
@@ -204,7 +204,7 @@ final class MessageReader {
     /// Releases the memory of the current message.
     private void release() {
         if (reserved > 0) {
-            room.release(reserved);
+            budget.release(reserved);
             reserved = 0;
             if (buffer.length > KEPT_MAX && end - next <= INITIAL) {
                 var small = new byte[INITIAL];
@@ -216,14 +216,14 @@ final class MessageReader {
         }
     }
 
-    boolean holdsRoom() {
+    boolean hasReservation() {
         return reserved > 0;
     }
 
     /// Releases the reservation of a connection that ends in the middle of a message.
     void close() {
         if (reserved > 0) {
-            room.release(reserved);
+            budget.release(reserved);
             reserved = 0;
         }
     }
@@ -254,11 +254,11 @@ final class MessageReader {
         return end > 0;
     }
 
-    private int intAt(int place) {
-        return (buffer[place] & 0xFF) << 24
-                | (buffer[place + 1] & 0xFF) << 16
-                | (buffer[place + 2] & 0xFF) << 8
-                | (buffer[place + 3] & 0xFF);
+    private int intAt(int offset) {
+        return (buffer[offset] & 0xFF) << 24
+                | (buffer[offset + 1] & 0xFF) << 16
+                | (buffer[offset + 2] & 0xFF) << 8
+                | (buffer[offset + 3] & 0xFF);
     }
 
     private void need(int bytes) {

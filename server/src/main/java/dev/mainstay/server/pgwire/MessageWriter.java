@@ -74,7 +74,7 @@ final class MessageWriter {
     }
 
     /// Writes a message without a body.
-    void signal(char type) throws IOException {
+    void writeEmpty(char type) throws IOException {
         begin(type).finish();
     }
 

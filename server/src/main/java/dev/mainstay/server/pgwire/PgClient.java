@@ -28,8 +28,8 @@ final class PgClient implements SessionClient {
 
     private final MessageReader in;
     private final MessageWriter out;
-    private final Runnable arrival;
-    private final Runnable end;
+    private final Runnable onNotification;
+    private final Runnable onTerminate;
     private final Executor idle;
 
     private final AtomicBoolean isLost = new AtomicBoolean();
@@ -44,12 +44,17 @@ final class PgClient implements SessionClient {
     /// @param onNotification called when there are notifications
     /// @param onTerminate called when the session must end
     /// @param idle see [#ifIdle]
-    PgClient(MessageReader in, MessageWriter out, Runnable arrival, Runnable end, Executor idle) {
+    PgClient(
+            MessageReader in,
+            MessageWriter out,
+            Runnable onNotification,
+            Runnable onTerminate,
+            Executor idle) {
         this.idle = idle;
         this.in = in;
         this.out = out;
-        this.arrival = arrival;
-        this.end = end;
+        this.onNotification = onNotification;
+        this.onTerminate = onTerminate;
     }
 
     void open(Session opened, Login by) {
@@ -62,7 +67,7 @@ final class PgClient implements SessionClient {
     }
 
     /// Returns whether protocol synchronization is lost.
-    boolean isLost() {
+    boolean isOutOfSync() {
         return isLost.get();
     }
 
@@ -76,11 +81,11 @@ final class PgClient implements SessionClient {
 
     @Override
     public void columns(List<ResultColumn> columns, short[] formats) {
-        prepareTexts();
+        captureFormats();
         out.begin('T').putShort(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             var column = columns.get(i);
-            out.put(encoding.encodeFreely(column.name()))
+            out.put(encoding.encodeLossy(column.name()))
                     .put(0)
                     .putInt(column.table())
                     .putShort(column.attribute())
@@ -93,7 +98,7 @@ final class PgClient implements SessionClient {
     }
 
     /// Captures the session's output formats, such as `DateStyle`, for one statement.
-    void prepareTexts() {
+    void captureFormats() {
         if (session != null) {
             texts = session.formats();
         }
@@ -107,7 +112,7 @@ final class PgClient implements SessionClient {
 
     @Override
     public void complete(String tag) {
-        out.begin('C').put(encoding.encodeFreely(tag)).put(0);
+        out.begin('C').put(encoding.encodeLossy(tag)).put(0);
         finish();
     }
 
@@ -160,7 +165,7 @@ final class PgClient implements SessionClient {
 
     @Override
     public void notifyLater() {
-        arrival.run();
+        onNotification.run();
     }
 
     @Override
@@ -170,7 +175,7 @@ final class PgClient implements SessionClient {
 
     @Override
     public void terminate() {
-        end.run();
+        onTerminate.run();
     }
 
     @Override

@@ -30,7 +30,7 @@ final class PgConnection implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PgConnection.class);
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final long ENTRANCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long AUTHENTICATION_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final Socket socket;
     private final PgPort port;
@@ -46,15 +46,15 @@ final class PgConnection implements Runnable {
     private final ReentrantLock writing = new ReentrantLock();
 
     /// The client's certificate chain. Volatile: read by the thread that checks revocations.
-    private volatile X509Certificate @Nullable [] shown;
+    private volatile X509Certificate @Nullable [] clientChain;
 
     private final long begun = System.nanoTime();
 
     /// Volatile, like the next field: other threads use them.
-    private volatile boolean isIn;
+    private volatile boolean isAuthenticated;
 
     private volatile boolean isEnding;
-    private long patience;
+    private long readTimeoutMillis;
 
     /// Volatile: written by the connection's thread after authentication, read by the timer.
     private volatile @Nullable ClientSocket admitted;
@@ -62,20 +62,20 @@ final class PgConnection implements Runnable {
     /// When the timer last checked the client, or found no statement running.
     private long checked = begun;
 
-    PgConnection(Socket socket, PgPort port, Sessions sessions, MessageBudget room)
+    PgConnection(Socket socket, PgPort port, Sessions sessions, MessageBudget budget)
             throws IOException {
         this.socket = socket;
         this.port = port;
         this.sessions = sessions;
-        this.in = new MessageReader(socket.getInputStream(), room, waiting);
+        this.in = new MessageReader(socket.getInputStream(), budget, waiting);
         this.out = new MessageWriter(socket.getOutputStream(), waiting);
         this.encryption = new PgTls(port.tls(), socket, in, out);
         this.client = new PgClient(in, out, this::notifyLater, this::end, this::ifIdle);
     }
 
     /// Returns how long this connection has held reserved memory while its client is stalled, or 0.
-    long idleRoomNanos() {
-        return in.holdsRoom() ? waiting.nanos() : 0;
+    long stalledNanos() {
+        return in.hasReservation() ? waiting.nanos() : 0;
     }
 
     int key() {
@@ -88,7 +88,7 @@ final class PgConnection implements Runnable {
         try (socket) {
             socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
-            greet();
+            startUp();
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("a SQL client's connection ended: {}", e.toString());
         } catch (RuntimeException | Error e) {
@@ -100,7 +100,7 @@ final class PgConnection implements Runnable {
         }
     }
 
-    private void greet() throws IOException {
+    private void startUp() throws IOException {
         try {
             switch (StartupPackets.read(in, out, encryption)) {
                 case StartupPackets.Open open -> open(open);
@@ -127,29 +127,29 @@ final class PgConnection implements Runnable {
             sessions.tryCatchUp();
         }
         var catalog = sessions.look();
-        shown = encryption.shown();
-        var guest =
+        clientChain = encryption.clientChain();
+        var attempt =
                 new HbaRule.Guest(
                         address,
                         encryption.isOn(),
                         startup.user(),
                         startup.database(),
                         name -> isMember(catalog, startup.user(), name));
-        var name = JoinToken.isShown(shown) ? null : Tls.commonName(shown);
+        var name = JoinToken.isShown(clientChain) ? null : Tls.commonName(clientChain);
         var role =
-                new ClientAuthentication(in, out, port.attempts(), name, encryption.endPoint())
-                        .enter(guest, port.rule(guest), catalog);
+                new ClientAuthentication(in, out, port.throttle(), name, encryption.endPoint())
+                        .authenticate(attempt, port.rule(attempt), catalog);
         if (!startup.database().equals(BuiltInObjects.DATABASE_NAME)) {
             throw new SqlException(
                     SqlState.INVALID_CATALOG_NAME,
                     "database \"" + startup.database() + "\" does not exist");
         }
         var login = login(startup, role, address);
-        in.trust();
+        in.allowLargeMessages();
         var incoming = new ClientSocket(socket, in.source());
         in.continueWith(incoming);
-        isIn = true;
-        if (!isContentWithAnyNode(startup)) {
+        isAuthenticated = true;
+        if (!acceptsAnyNode(startup)) {
             port.awaitLeader();
         }
         try (var session = sessions.open(login, client)) {
@@ -161,7 +161,7 @@ final class PgConnection implements Runnable {
                 out.begin('K').putInt(session.processId()).putInt(key).finish();
                 ready(session);
                 admitted = incoming;
-                new Conversation(session, incoming).run();
+                new MessageLoop(session, incoming).run();
             } finally {
                 port.forget(session.processId());
             }
@@ -173,7 +173,7 @@ final class PgConnection implements Runnable {
         return mode.equalsIgnoreCase("auto") || mode.equalsIgnoreCase("strict");
     }
 
-    private static boolean isContentWithAnyNode(StartupPackets.Open startup) {
+    private static boolean acceptsAnyNode(StartupPackets.Open startup) {
         var parameters = startup.parameters();
         return parameters.containsKey("ha.read_mode") || parameters.containsKey("ha.route");
     }
@@ -181,13 +181,13 @@ final class PgConnection implements Runnable {
     private static boolean isMember(CatalogView catalog, String user, String of) {
         var role = catalog.role(user);
         var other = catalog.role(of);
-        return role != null && other != null && RoleMemberships.holds(catalog, role, other);
+        return role != null && other != null && RoleMemberships.isMember(catalog, role, other);
     }
 
     /// Closes the connection if authentication takes too long. A socket timeout is not used: once a
     /// socket has had one, every later read takes three system calls instead of one.
-    void endIfLate(long now) {
-        if (!isIn && now - begun > ENTRANCE_NANOS) {
+    void checkAuthenticationTimeout(long now) {
+        if (!isAuthenticated && now - begun > AUTHENTICATION_NANOS) {
             close();
         }
     }
@@ -215,8 +215,8 @@ final class PgConnection implements Runnable {
     }
 
     /// Closes the connection if its client certificate is no longer trusted.
-    void look(Tls tls) {
-        var chain = shown;
+    void closeIfUntrusted(Tls tls) {
+        var chain = clientChain;
         if (chain != null && !tls.isTrusted(chain)) {
             LOG.warn("ends a SQL client's connection: its certificate is taken no more");
             close();
@@ -243,9 +243,9 @@ final class PgConnection implements Runnable {
                     }
                     var encoding = client.encoding();
                     out.begin('S')
-                            .put(encoding.encodeFreely(name))
+                            .put(encoding.encodeLossy(name))
                             .put(0)
-                            .put(encoding.encodeFreely(value))
+                            .put(encoding.encodeLossy(value))
                             .put(0);
                     client.finish();
                 });
@@ -265,9 +265,9 @@ final class PgConnection implements Runnable {
         for (var next = session.inbox().poll(); next != null; next = session.inbox().poll()) {
             out.begin('A')
                     .putInt(next.processId())
-                    .put(client.encoding().encodeFreely(next.channel()))
+                    .put(client.encoding().encodeLossy(next.channel()))
                     .put(0)
-                    .put(client.encoding().encodeFreely(next.payload()))
+                    .put(client.encoding().encodeLossy(next.payload()))
                     .put(0)
                     .finish();
         }
@@ -313,7 +313,7 @@ final class PgConnection implements Runnable {
     }
 
     /// Ends the connection for a shutdown: now if it is idle, otherwise after its transaction.
-    void leaveLater() {
+    void endWhenIdle() {
         Thread.ofVirtual()
                 .name("sql-leave")
                 .start(() -> {
@@ -350,7 +350,7 @@ final class PgConnection implements Runnable {
     }
 
     /// The loop over the messages of an authenticated client.
-    private final class Conversation {
+    private final class MessageLoop {
 
         private final Session session;
         private final MessageDispatcher messages;
@@ -359,7 +359,7 @@ final class PgConnection implements Runnable {
         /// After an error, all messages up to the next Sync are skipped.
         private boolean isSkipping;
 
-        private Conversation(Session session, ClientSocket incoming) {
+        private MessageLoop(Session session, ClientSocket incoming) {
             this.incoming = incoming;
             this.session = session;
             this.messages = new MessageDispatcher(session, client, in, out);
@@ -377,7 +377,7 @@ final class PgConnection implements Runnable {
                     fail(in.type(), e);
                     continue;
                 } catch (SocketTimeoutException e) {
-                    throw impatient();
+                    throw idleTimeout();
                 }
                 if (isEnding) {
                     throw ending();
@@ -392,17 +392,17 @@ final class PgConnection implements Runnable {
         /// Reads the next message. Other threads may write while this one waits.
         private int next() throws IOException {
             if (in.hasMore()) {
-                return in.message();
+                return in.readMessage();
             }
             long wanted = session.patienceMillis();
-            if (wanted != patience) {
-                patience = wanted;
+            if (wanted != readTimeoutMillis) {
+                readTimeoutMillis = wanted;
                 incoming.setTimeout((int) wanted);
             }
             incoming.applyKeepalives(session.settings());
             writing.unlock();
             try {
-                return in.message();
+                return in.readMessage();
             } finally {
                 writing.lock();
             }
@@ -421,7 +421,7 @@ final class PgConnection implements Runnable {
                 fail(type, e);
             } catch (StackOverflowError | OutOfMemoryError e) {
                 fail(type, SqlException.of(e));
-            } catch (MessageDispatcher.Unknown e) {
+            } catch (MessageDispatcher.UnknownMessageException e) {
                 throw e.error();
             } catch (UncheckedIOException e) {
                 throw e.getCause();
@@ -439,11 +439,11 @@ final class PgConnection implements Runnable {
             }
             var explained = session.fail(error);
             ErrorMessage.error(out, explained, client.encoding());
-            if (client.isLost()) {
+            if (client.isOutOfSync()) {
                 throw MessageReader.violation(
                         "terminating connection because protocol synchronization was lost");
             }
-            if (MessageDispatcher.isCycle(type)) {
+            if (MessageDispatcher.needsReadyForQuery(type)) {
                 isSkipping = false;
                 ready(session);
             } else {
@@ -460,7 +460,7 @@ final class PgConnection implements Runnable {
                     SqlState.ADMIN_SHUTDOWN, "terminating connection due to administrator command");
         }
 
-        private SqlException impatient() {
+        private SqlException idleTimeout() {
             return session.state() == 'I'
                     ? new SqlException(
                             SqlState.IDLE_SESSION_TIMEOUT,

@@ -29,7 +29,7 @@ public final class PgPort implements AutoCloseable {
 
     /// Cancels a session of another node, by its process id and secret key.
     @FunctionalInterface
-    public interface Elsewhere {
+    public interface RemoteCancel {
         void cancel(int node, int processId, int key);
     }
 
@@ -49,13 +49,14 @@ public final class PgPort implements AutoCloseable {
     /// How long a client must stall before it may be evicted. A healthy one takes milliseconds.
     private static final long IDLE_NANOS = 5_000_000_000L;
 
-    private static final long FAREWELL_MILLIS = 3_000;
+    private static final long TERMINATE_MILLIS = 3_000;
 
     private final ServerSocket server;
     private final Sessions sessions;
-    private final Elsewhere elsewhere;
-    private final Door door;
-    private final MessageBudget room = new MessageBudget(MESSAGE_MAX, MESSAGES_MAX, this::dropIdle);
+    private final RemoteCancel remoteCancel;
+    private final AuthConfig auth;
+    private final MessageBudget budget =
+            new MessageBudget(MESSAGE_MAX, MESSAGES_MAX, this::evictStalled);
     private final Set<PgConnection> connections = ConcurrentHashMap.newKeySet();
     private final Map<Integer, PgConnection> byProcess = new ConcurrentHashMap<>();
     private final AtomicLong number = new AtomicLong();
@@ -63,20 +64,21 @@ public final class PgPort implements AutoCloseable {
     /// Volatile: set by the thread that stops the node.
     private volatile boolean isDraining;
 
-    private volatile Runnable start = () -> {};
-    private volatile Runnable vacancy = () -> {};
+    private volatile Runnable startWait = () -> {};
+    private volatile Runnable leaderWait = () -> {};
 
-    private PgPort(ServerSocket server, Sessions sessions, Elsewhere elsewhere, Door door) {
+    private PgPort(
+            ServerSocket server, Sessions sessions, RemoteCancel remoteCancel, AuthConfig auth) {
         this.server = server;
-        this.door = door;
+        this.auth = auth;
         this.sessions = sessions;
-        this.elsewhere = elsewhere;
+        this.remoteCancel = remoteCancel;
     }
 
     /// Opens the port; 0 takes a free one. The caller closes it.
-    public static PgPort open(String host, int port, Sessions sessions, Elsewhere elsewhere)
+    public static PgPort open(String host, int port, Sessions sessions, RemoteCancel remoteCancel)
             throws IOException {
-        return open(host, port, sessions, elsewhere, Door.PLAIN);
+        return open(host, port, sessions, remoteCancel, AuthConfig.PLAIN);
     }
 
     /// How clients are authenticated.
@@ -86,42 +88,42 @@ public final class PgPort implements AutoCloseable {
     /// @param isTlsRequired whether clients that are not local need TLS
     /// @param file the rules that replace `isLocal` for authentication, but not for TLS; null if
     ///   there are none
-    public record Door(
-            Predicate<InetAddress> isNear,
+    public record AuthConfig(
+            Predicate<InetAddress> isLocal,
             @Nullable Tls tls,
             boolean isTlsRequired,
             @Nullable HbaFile file,
-            LoginThrottle attempts) {
+            LoginThrottle throttle) {
 
-        static final Door PLAIN = new Door(InetAddress::isLoopbackAddress, null, false);
+        static final AuthConfig PLAIN = new AuthConfig(InetAddress::isLoopbackAddress, null, false);
 
-        Door(Predicate<InetAddress> isNear, @Nullable Tls tls, boolean isTlsRequired) {
-            this(isNear, tls, isTlsRequired, null, new LoginThrottle());
+        AuthConfig(Predicate<InetAddress> isLocal, @Nullable Tls tls, boolean isTlsRequired) {
+            this(isLocal, tls, isTlsRequired, null, new LoginThrottle());
         }
 
-        static Door of(@Nullable Tls tls, boolean isTlsRequired) {
+        static AuthConfig of(@Nullable Tls tls, boolean isTlsRequired) {
             return of(tls, isTlsRequired, null, new LoginThrottle());
         }
 
-        public static Door of(
+        public static AuthConfig of(
                 @Nullable Tls tls,
                 boolean isTlsRequired,
                 @Nullable HbaFile file,
-                LoginThrottle attempts) {
-            return new Door(PLAIN.isNear, tls, isTlsRequired, file, attempts);
+                LoginThrottle throttle) {
+            return new AuthConfig(PLAIN.isLocal, tls, isTlsRequired, file, throttle);
         }
 
         /// Returns the rule for a client; null if none matches.
-        private @Nullable HbaRule rule(Guest guest) {
+        private @Nullable HbaRule rule(Guest client) {
             if (file != null) {
-                return file.rules().find(guest);
+                return file.rules().find(client);
             }
-            return isNear.test(guest.address()) ? HbaRules.TRUST : HbaRules.PASSWORD;
+            return isLocal.test(client.address()) ? HbaRules.TRUST : HbaRules.PASSWORD;
         }
     }
 
     public static PgPort open(
-            String host, int port, Sessions sessions, Elsewhere elsewhere, Door door)
+            String host, int port, Sessions sessions, RemoteCancel remoteCancel, AuthConfig auth)
             throws IOException {
         var server = new ServerSocket();
         try {
@@ -131,7 +133,7 @@ public final class PgPort implements AutoCloseable {
             server.close();
             throw e;
         }
-        var opened = new PgPort(server, sessions, elsewhere, door);
+        var opened = new PgPort(server, sessions, remoteCancel, auth);
         Thread.ofPlatform().name("sql-accept").daemon().start(opened::accept);
         return opened;
     }
@@ -148,7 +150,7 @@ public final class PgPort implements AutoCloseable {
                     socket.close();
                     continue;
                 }
-                serve(new PgConnection(socket, this, sessions, room));
+                serve(new PgConnection(socket, this, sessions, budget));
             } catch (IOException e) {
                 if (!server.isClosed()) {
                     LOG.warn("a SQL client could not connect: {}", e.toString());
@@ -174,11 +176,11 @@ public final class PgPort implements AutoCloseable {
     }
 
     /// Closes the connection that has held reserved memory longest for a stalled client.
-    private boolean dropIdle() {
+    private boolean evictStalled() {
         PgConnection longest = null;
         long nanos = IDLE_NANOS;
         for (var connection : connections) {
-            long idle = connection.idleRoomNanos();
+            long idle = connection.stalledNanos();
             if (idle > nanos) {
                 nanos = idle;
                 longest = connection;
@@ -200,41 +202,41 @@ public final class PgPort implements AutoCloseable {
     ///
     /// @param startWait runs before authentication, and may refuse the connection
     /// @param leaderWait runs before the client learns whether this node leads
-    public void openAfter(Runnable start, Runnable vacancy) {
-        this.start = start;
-        this.vacancy = vacancy;
+    public void setConnectionWaits(Runnable startWait, Runnable leaderWait) {
+        this.startWait = startWait;
+        this.leaderWait = leaderWait;
     }
 
     void awaitStart() {
-        start.run();
+        startWait.run();
     }
 
     void awaitLeader() {
-        vacancy.run();
+        leaderWait.run();
     }
 
-    @Nullable HbaRule rule(Guest guest) {
-        return door.rule(guest);
+    @Nullable HbaRule rule(Guest client) {
+        return auth.rule(client);
     }
 
-    LoginThrottle attempts() {
-        return door.attempts;
+    LoginThrottle throttle() {
+        return auth.throttle;
     }
 
     /// Closes connections whose client certificate is no longer trusted. Called periodically.
-    public void look() {
-        var tls = door.tls;
+    public void closeUntrusted() {
+        var tls = auth.tls;
         if (tls != null) {
-            connections.forEach(connection -> connection.look(tls));
+            connections.forEach(connection -> connection.closeIfUntrusted(tls));
         }
     }
 
     @Nullable Tls tls() {
-        return door.tls;
+        return auth.tls;
     }
 
     boolean wantsTls(InetAddress address) {
-        return door.tls != null && door.isTlsRequired && !door.isNear.test(address);
+        return auth.tls != null && auth.isTlsRequired && !auth.isLocal.test(address);
     }
 
     void remember(int processId, PgConnection connection) {
@@ -249,7 +251,7 @@ public final class PgPort implements AutoCloseable {
     void cancel(int processId, int key) {
         int node = Sessions.nodeOf(processId);
         if (node != sessions.node()) {
-            elsewhere.cancel(node, processId, key);
+            remoteCancel.cancel(node, processId, key);
             return;
         }
         var connection = byProcess.get(processId);
@@ -267,9 +269,9 @@ public final class PgPort implements AutoCloseable {
     /// periodically.
     ///
     /// @param now by [System#nanoTime]
-    public void endLate(long now) {
+    public void checkClients(long now) {
         for (var connection : connections) {
-            connection.endIfLate(now);
+            connection.checkAuthenticationTimeout(now);
             connection.checkClient(now);
         }
     }
@@ -286,11 +288,11 @@ public final class PgPort implements AutoCloseable {
 
     /// Stops accepting connections, and waits up to the timeout for clients to finish their
     /// transactions.
-    public void drain(Duration patience) {
+    public void drain(Duration timeout) {
         isDraining = true;
         closeServer();
-        connections.forEach(PgConnection::leaveLater);
-        awaitNobody(patience.toNanos());
+        connections.forEach(PgConnection::endWhenIdle);
+        awaitNoConnections(timeout.toNanos());
     }
 
     private void closeServer() {
@@ -301,7 +303,7 @@ public final class PgPort implements AutoCloseable {
         }
     }
 
-    private void awaitNobody(long nanos) {
+    private void awaitNoConnections(long nanos) {
         long begin = System.nanoTime();
         while (!connections.isEmpty() && System.nanoTime() - begin < nanos) {
             try {
@@ -318,7 +320,7 @@ public final class PgPort implements AutoCloseable {
     public void close() {
         closeServer();
         sessions.terminateAll();
-        awaitNobody(TimeUnit.MILLISECONDS.toNanos(FAREWELL_MILLIS));
+        awaitNoConnections(TimeUnit.MILLISECONDS.toNanos(TERMINATE_MILLIS));
         connections.forEach(PgConnection::close);
     }
 }

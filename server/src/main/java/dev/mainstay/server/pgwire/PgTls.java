@@ -46,7 +46,7 @@ final class PgTls {
 
     /// Runs a direct handshake, without SSLRequest. The client must name PostgreSQL by ALPN,
     /// because clients of other protocols could be tricked into connecting to this port.
-    void beginAtOnce() throws IOException {
+    void beginDirect() throws IOException {
         var secure = secure(new ByteArrayInputStream(in.takeAll()));
         if (!PROTOCOL.equals(secure.getApplicationProtocol())) {
             throw new ProtocolViolation("direct TLS without ALPN " + PROTOCOL);
@@ -70,7 +70,7 @@ final class PgTls {
     }
 
     /// Returns the client's certificate chain; null if it sent none.
-    X509Certificate @Nullable [] shown() {
+    X509Certificate @Nullable [] clientChain() {
         return secured == null ? null : Tls.shown(secured.getSession());
     }
 

@@ -12,7 +12,7 @@ final class RoleMemberships {
 
     private RoleMemberships() {}
 
-    static boolean holds(CatalogView catalog, Role member, Role of) {
+    static boolean isMember(CatalogView catalog, Role member, Role of) {
         var seen = new HashSet<Integer>();
         var left = new ArrayDeque<Integer>();
         left.add(member.oid());

@@ -30,10 +30,10 @@ sealed interface StartupPackets {
     static @Nullable StartupPackets read(MessageReader in, MessageWriter out, PgTls encryption)
             throws IOException {
         if (encryption.canBegin() && in.beginsWith(PgTls.HANDSHAKE)) {
-            encryption.beginAtOnce();
+            encryption.beginDirect();
         }
         while (true) {
-            int length = in.packet(PACKET_MAX);
+            int length = in.readStartupPacket(PACKET_MAX);
             int code = in.getInt();
             switch (code) {
                 case SSL, GSSENC -> {

@@ -16,10 +16,10 @@ final class HbaFileRules {
     /// @param file null if the default rules apply
     static List<SignOnRule> of(@Nullable HbaFile file) {
         var rules = file == null ? HbaRules.STANDARD : file.written();
-        return rules.rows().stream().map(HbaFileRules::shown).toList();
+        return rules.rows().stream().map(HbaFileRules::toRow).toList();
     }
 
-    private static SignOnRule shown(HbaRule row) {
+    private static SignOnRule toRow(HbaRule row) {
         if (row.error() != null) {
             return new SignOnRule(
                     row.line(), null, null, null, null, null, null, null, row.error());

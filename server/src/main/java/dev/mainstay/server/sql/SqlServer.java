@@ -52,13 +52,13 @@ public final class SqlServer implements AutoCloseable {
     private static final int SESSIONS_MAX = 500;
 
     /// How long to wait for another member's answer about its sessions.
-    private static final long PATIENCE_MILLIS = 1_000;
+    private static final long MEMBER_TIMEOUT_MILLIS = 1_000;
 
     /// After deleting one batch of a dropped table, pause this many times as long, so that other
     /// writers get the log.
-    private static final int PAUSE_SHARE = 3;
+    private static final int PAUSE_FACTOR = 3;
 
-    private static final long TIDYING_NANOS_MAX = Duration.ofSeconds(2).toNanos();
+    private static final long CLEANUP_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
     /// How long a switchover may hold back lock requests. No transaction writes meanwhile.
     private static final Duration HOLD_BACK = Duration.ofMillis(700);
@@ -66,14 +66,14 @@ public final class SqlServer implements AutoCloseable {
     private final Gateway gateway;
     private final LeaderLink link;
     private final FormatGate formats;
-    private final AsyncCommitTracker promises;
+    private final AsyncCommitTracker asyncCommits;
     private final StoreDatabase database;
     private final NodeCluster cluster;
-    private final EventLog chronicle;
-    private final DigestCheck comparison;
+    private final EventLog eventLog;
+    private final DigestCheck digestCheck;
     private final Sessions sessions;
     private final PgPort port;
-    private final LeaderWait vacancy;
+    private final LeaderWait leaderWait;
     private final @Nullable HbaFile rules;
 
     /// The term in which this node led at the last [#tick], or 0. Timer thread only.
@@ -91,24 +91,24 @@ public final class SqlServer implements AutoCloseable {
             Gateway gateway,
             LeaderLink link,
             FormatGate formats,
-            AsyncCommitTracker promises,
+            AsyncCommitTracker asyncCommits,
             StoreDatabase database,
             NodeCluster cluster,
-            EventLog chronicle,
-            DigestCheck comparison,
+            EventLog eventLog,
+            DigestCheck digestCheck,
             Sessions sessions,
             PgPort port,
-            LeaderWait vacancy,
+            LeaderWait leaderWait,
             @Nullable HbaFile rules) {
         this.gateway = gateway;
         this.link = link;
-        this.vacancy = vacancy;
+        this.leaderWait = leaderWait;
         this.formats = formats;
-        this.promises = promises;
+        this.asyncCommits = asyncCommits;
         this.database = database;
         this.cluster = cluster;
-        this.chronicle = chronicle;
-        this.comparison = comparison;
+        this.eventLog = eventLog;
+        this.digestCheck = digestCheck;
         this.sessions = sessions;
         this.port = port;
         this.rules = rules;
@@ -125,9 +125,9 @@ public final class SqlServer implements AutoCloseable {
     /// @param renew see [dev.mainstay.consensus.ReplicatedLog#renew]
     /// @param isCopying whether this node is fetching a checkpoint from the leader
     /// @param gauges the log's metrics
-    public record Ties(
+    public record Dependencies(
             LeaderLink link,
-            RemoteSessionService desk,
+            RemoteSessionService remoteSessions,
             Runnable commitAwaited,
             LongSupplier silentMillis,
             Supplier<LeadershipOffer> offer,
@@ -139,23 +139,29 @@ public final class SqlServer implements AutoCloseable {
             NodeConfig config,
             Identity identity,
             Gateway gateway,
-            Ties ties,
-            Authenticators doorkeeper,
+            Dependencies dependencies,
+            Authenticators authenticators,
             SqlAccounts accounts)
             throws IOException {
-        var rules = doorkeeper.hostFile();
+        var rules = authenticators.hostFile();
         var formats = new FormatGate(gateway);
-        var promises = new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
-        var replica =
+        var asyncCommits =
+                new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
+        var store =
                 new GatewayStore(
-                        gateway, formats, ties.link, promises, config.limits().requestTimeout());
-        var database = new StoreDatabase(replica);
-        var chronicle = new EventLog(gateway, ties.silentMillis, ties.offer);
-        var comparison = new DigestCheck(gateway, ties.renew);
-        var log = new LogStatistics(ties.gauges, identity.currentDirectory(), replica.times());
-        var cluster = new NodeCluster(gateway, chronicle, comparison, log);
-        cluster.showRules(() -> HbaFileRules.of(rules));
-        cluster.joinWith(() -> ConfiguredTls.joinOptions(config));
+                        gateway,
+                        formats,
+                        dependencies.link,
+                        asyncCommits,
+                        config.limits().requestTimeout());
+        var database = new StoreDatabase(store);
+        var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
+        var digestCheck = new DigestCheck(gateway, dependencies.renew);
+        var log =
+                new LogStatistics(dependencies.gauges, identity.currentDirectory(), store.times());
+        var cluster = new NodeCluster(gateway, eventLog, digestCheck, log);
+        cluster.setHbaRules(() -> HbaFileRules.of(rules));
+        cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
         var engine = new SqlEngine(database, cluster);
         int number = CancelForwarder.number(identity.member());
         var sessions =
@@ -165,52 +171,56 @@ public final class SqlServer implements AutoCloseable {
                         engine,
                         number,
                         SESSIONS_MAX);
-        var answers = cluster.answers(replica.replay(), ties.isCopying, sessions::tell);
-        ties.desk.open(service(gateway, ties, replica, database, engine, answers));
-        cluster.askBy((member, question) ->
+        var answers =
+                cluster.requestHandler(store.replay(), dependencies.isCopying, sessions::tell);
+        dependencies.remoteSessions.open(
+                service(gateway, dependencies, store, database, engine, answers));
+        cluster.setTransport((member, question) ->
                 member.id().equals(identity.member())
                         ? answers.apply(question)
-                        : ties.link.sessions(member, question, PATIENCE_MILLIS));
+                        : dependencies.link.sessions(member, question, MEMBER_TIMEOUT_MILLIS));
         accounts.open(sessions);
         var others = new CancelForwarder(gateway::membership, identity.member());
-        var port = openPort(config, sessions, doorkeeper, rules, others);
-        var vacancy =
+        var port = openPort(config, sessions, authenticators, rules, others);
+        var leaderWait =
                 new LeaderWait(
-                        gateway::standing, ties.silentMillis, config.raft().electionTimeout());
-        port.openAfter(replica::admit, vacancy::await);
+                        gateway::standing,
+                        dependencies.silentMillis,
+                        config.raft().electionTimeout());
+        port.setConnectionWaits(store::admit, leaderWait::await);
         return new SqlServer(
                 gateway,
-                ties.link,
+                dependencies.link,
                 formats,
-                promises,
+                asyncCommits,
                 database,
                 cluster,
-                chronicle,
-                comparison,
+                eventLog,
+                digestCheck,
                 sessions,
                 port,
-                vacancy,
+                leaderWait,
                 rules);
     }
 
     private static RemoteSessionService.Service service(
             Gateway gateway,
-            Ties ties,
-            GatewayStore replica,
+            Dependencies dependencies,
+            GatewayStore store,
             StoreDatabase database,
             SqlEngine engine,
             UnaryOperator<byte[]> answers) {
         return new RemoteSessionService.Service(
                 database.locks(),
                 engine::count,
-                ties.commitAwaited,
+                dependencies.commitAwaited,
                 () -> gateway.store().position().revision(),
-                replica::progress,
+                store::progress,
                 answers,
-                () -> replica.open(Recency.STRICT),
+                () -> store.open(Recency.STRICT),
                 database::exported,
                 term -> {
-                    replica.awaitTerm(term);
+                    store.awaitTerm(term);
                     database.lockOwners().reclaimAll();
                 });
     }
@@ -218,7 +228,7 @@ public final class SqlServer implements AutoCloseable {
     private static PgPort openPort(
             NodeConfig config,
             Sessions sessions,
-            Authenticators doorkeeper,
+            Authenticators authenticators,
             @Nullable HbaFile rules,
             CancelForwarder others)
             throws IOException {
@@ -227,21 +237,21 @@ public final class SqlServer implements AutoCloseable {
                 config.listen().sqlPort(),
                 sessions,
                 others,
-                PgPort.Door.of(
-                        doorkeeper.tls(),
+                PgPort.AuthConfig.of(
+                        authenticators.tls(),
                         config.security().isTlsRequired(),
                         rules,
-                        doorkeeper.attempts()));
+                        authenticators.attempts()));
     }
 
     /// Does the frequent, non-blocking work: notices a change of leader, renews lock leases, checks
     /// client timeouts, and tells idle clients when this node's role has changed.
-    public void announce() {
-        vacancy.look();
-        chronicle.sample();
+    public void tick() {
+        leaderWait.poll();
+        eventLog.sample();
         link.followLeader();
         port.renewLocks();
-        port.endLate(System.nanoTime());
+        port.checkClients(System.nanoTime());
         long now = database.term();
         if (now != term) {
             term = now;
@@ -250,17 +260,17 @@ public final class SqlServer implements AutoCloseable {
     }
 
     /// See [SqlWarmup#run].
-    public void rehearse(BooleanSupplier isEnding) {
+    public void warmUp(BooleanSupplier isEnding) {
         SqlWarmup.run(sessions, isEnding);
     }
 
     /// Closes connections whose client certificate is no longer trusted.
-    public void lookAtGuests() {
-        port.look();
+    public void closeUntrusted() {
+        port.closeUntrusted();
     }
 
     /// Does the periodic work that may block. Called by one thread at a time.
-    public void look() {
+    public void runUpkeep() {
         if (rules != null) {
             rules.look();
         }
@@ -269,17 +279,17 @@ public final class SqlServer implements AutoCloseable {
             Halt.now(refusal);
         }
         formats.advance(cluster::runningFormat);
-        cluster.look();
-        comparison.look();
-        promises.look();
-        oversee();
+        cluster.samplePosition();
+        digestCheck.runUpkeep();
+        asyncCommits.runUpkeep();
+        superviseSessions();
         if (database.isStandby() || !formats.allows(Feature.SQL)) {
             return;
         }
         try {
-            chronicle.look(settings());
+            eventLog.recordChanges(settings());
             limitSlots();
-            tidy();
+            deleteDroppedData();
             repairCatalog();
             upgradeIndexes();
         } catch (SqlException e) {
@@ -287,7 +297,7 @@ public final class SqlServer implements AutoCloseable {
         }
     }
 
-    private void oversee() {
+    private void superviseSessions() {
         try {
             // First, because the later steps may fail.
             database.replay().look();
@@ -340,15 +350,15 @@ public final class SqlServer implements AutoCloseable {
         }
     }
 
-    private void tidy() {
+    private void deleteDroppedData() {
         long begun = System.nanoTime();
         long piece = begun;
         while (database.tidy()) {
             long now = System.nanoTime();
-            if (now - begun > TIDYING_NANOS_MAX) {
+            if (now - begun > CLEANUP_NANOS_MAX) {
                 return;
             }
-            LockSupport.parkNanos(PAUSE_SHARE * (now - piece));
+            LockSupport.parkNanos(PAUSE_FACTOR * (now - piece));
             piece = System.nanoTime();
         }
     }
@@ -391,6 +401,6 @@ public final class SqlServer implements AutoCloseable {
     public void close() {
         port.close();
         sessions.close();
-        promises.close();
+        asyncCommits.close();
     }
 }

@@ -9,28 +9,28 @@ class ApplyRateTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    private final ApplyRate throughput = new ApplyRate();
+    private final ApplyRate applyRate = new ApplyRate();
 
     @Test
     void aBurstPasses_andItsPeakStays() {
-        throughput.add(0, 0, "state");
-        throughput.add(SECOND / 10, 5_000, "state");
-        throughput.add(SECOND, 5_000, "state");
-        assertThat(throughput.rate()).isEqualTo(new Rate(5_000, 5_000));
+        applyRate.add(0, 0, "state");
+        applyRate.add(SECOND / 10, 5_000, "state");
+        applyRate.add(SECOND, 5_000, "state");
+        assertThat(applyRate.rate()).isEqualTo(new Rate(5_000, 5_000));
 
         for (int i = 1; i <= 10; i++) {
-            throughput.add((1 + i) * SECOND, 5_000 + i * 100, "state");
+            applyRate.add((1 + i) * SECOND, 5_000 + i * 100, "state");
         }
 
-        assertThat(throughput.rate()).isEqualTo(new Rate(100, 5_000));
+        assertThat(applyRate.rate()).isEqualTo(new Rate(100, 5_000));
     }
 
     @Test
     void aCopyOfTheLeadersState_doesNotCount() {
-        throughput.add(0, 0, "state");
-        throughput.add(SECOND, 1_000_000, "copy");
-        throughput.add(2 * SECOND, 1_000_100, "copy");
+        applyRate.add(0, 0, "state");
+        applyRate.add(SECOND, 1_000_000, "copy");
+        applyRate.add(2 * SECOND, 1_000_100, "copy");
 
-        assertThat(throughput.rate()).isEqualTo(new Rate(100, 100));
+        assertThat(applyRate.rate()).isEqualTo(new Rate(100, 100));
     }
 }

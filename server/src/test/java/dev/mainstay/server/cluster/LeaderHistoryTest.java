@@ -8,63 +8,63 @@ import org.junit.jupiter.api.Test;
 
 final class LeaderHistoryTest {
 
-    private final LeaderHistory succession = new LeaderHistory();
+    private final LeaderHistory leaderHistory = new LeaderHistory();
 
     @Test
     void theFirstLeader_hasFollowedNobody() {
-        succession.stands(10);
+        leaderHistory.noteElection(10);
 
-        assertThat(succession.leads("n0", 1, LeadershipOffer.NONE, 0, 7, 20))
+        assertThat(leaderHistory.becomeLeader("n0", 1, LeadershipOffer.NONE, 0, 7, 20))
                 .isEqualTo(new LeaderChange("", "start", 0, 10, 0, 7));
     }
 
     @Test
     void whoIsAskedByALeaderThatServed_leadsByASwitchover() {
-        succession.follows("n1", 1, 10, 11);
-        succession.stands(20);
-        succession.stands(25);
+        leaderHistory.noteLeader("n1", 1, 10, 11);
+        leaderHistory.noteElection(20);
+        leaderHistory.noteElection(25);
 
-        assertThat(succession.leads("n0", 2, new LeadershipOffer(2, false), 1, 7, 30))
+        assertThat(leaderHistory.becomeLeader("n0", 2, new LeadershipOffer(2, false), 1, 7, 30))
                 .isEqualTo(new LeaderChange("n1", "switchover", 10, 20, 0, 7));
     }
 
     @Test
     void aPlaceThatIsPassedOn_isOneFailoverFromTheLeaderThatDied() {
-        succession.follows("n1", 1, 10, 11);
-        succession.stands(20);
-        succession.follows("n2", 2, 30, 31);
-        succession.follows("n2", 2, 35, 36);
-        succession.stands(40);
+        leaderHistory.noteLeader("n1", 1, 10, 11);
+        leaderHistory.noteElection(20);
+        leaderHistory.noteLeader("n2", 2, 30, 31);
+        leaderHistory.noteLeader("n2", 2, 35, 36);
+        leaderHistory.noteElection(40);
 
-        assertThat(succession.leads("n0", 3, new LeadershipOffer(3, true), 1, 7, 50))
+        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 1, 7, 50))
                 .isEqualTo(new LeaderChange("n1", "failover", 10, 20, 0, 7));
     }
 
     @Test
     void soIsOneThatWasPassedOnBetweenTwoLooks() {
-        succession.follows("n1", 1, 10, 11);
+        leaderHistory.noteLeader("n1", 1, 10, 11);
 
-        assertThat(succession.leads("n0", 3, new LeadershipOffer(3, true), 1, 7, 50))
+        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 1, 7, 50))
                 .isEqualTo(new LeaderChange("n1", "failover", 10, 50, 0, 7));
     }
 
     @Test
     void aLeaderThatServedAfterAll_isThePreviousOne() {
-        succession.follows("n1", 1, 10, 11);
-        succession.follows("n2", 2, 30, 31);
-        succession.follows("n2", 2, 9_000, 9_001);
+        leaderHistory.noteLeader("n1", 1, 10, 11);
+        leaderHistory.noteLeader("n2", 2, 30, 31);
+        leaderHistory.noteLeader("n2", 2, 9_000, 9_001);
 
-        assertThat(succession.leads("n0", 3, new LeadershipOffer(3, true), 2, 7, 9_050))
+        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 2, 7, 9_050))
                 .isEqualTo(new LeaderChange("n2", "failover", 9_000, 9_050, 0, 7));
     }
 
     @Test
     void whoGetsItsPlaceBack_wasAwaySinceItLastServed() {
-        succession.leads("n0", 1, LeadershipOffer.NONE, 0, 7, 20);
-        succession.follows("n0", 1, 9_000, 9_000);
-        succession.follows("n2", 2, 9_020, 9_021);
+        leaderHistory.becomeLeader("n0", 1, LeadershipOffer.NONE, 0, 7, 20);
+        leaderHistory.noteLeader("n0", 1, 9_000, 9_000);
+        leaderHistory.noteLeader("n2", 2, 9_020, 9_021);
 
-        assertThat(succession.leads("n0", 3, new LeadershipOffer(3, true), 1, 8, 9_050))
+        assertThat(leaderHistory.becomeLeader("n0", 3, new LeadershipOffer(3, true), 1, 8, 9_050))
                 .isEqualTo(new LeaderChange("n0", "failover", 9_000, 9_021, 0, 8));
     }
 }

@@ -74,7 +74,7 @@ public final class LiveMember implements LocalGroup.Crew {
     private final PeerLinks links;
     private final RemoteSessionService desk;
     private final LeaderLink leader;
-    private final ServedCheckpoints shelf;
+    private final ServedCheckpoints checkpoints;
     private final List<String> lastWords = new CopyOnWriteArrayList<>();
     private @Nullable Server server;
     private volatile @Nullable RatisLog log; // volatile: set by the starting thread
@@ -124,7 +124,7 @@ public final class LiveMember implements LocalGroup.Crew {
                         loop,
                         fittings.requestTimeout,
                         0);
-        shelf =
+        checkpoints =
                 new ServedCheckpoints(
                         node.directory().resolve("outgoing"), machine::store, 0, loop, holds);
         member = node.member();
@@ -162,7 +162,7 @@ public final class LiveMember implements LocalGroup.Crew {
         log = running;
         gateway.start(
                 new GroupGateway.Dependencies(running, machine, feed, links, running::isDiskFull));
-        var service = new PeerService(ThreeMembers.GROUP, id, running, gateway, shelf, loop);
+        var service = new PeerService(ThreeMembers.GROUP, id, running, gateway, checkpoints, loop);
         try {
             server =
                     InProcessServerBuilder.forName(member.grpcAddress())

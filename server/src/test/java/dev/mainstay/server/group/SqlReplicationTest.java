@@ -89,22 +89,22 @@ class SqlReplicationTest {
     }
 
     /// As a node's SQL does for the others.
-    private static NodeCluster serve(LiveMember member, GatewayStore replica) {
+    private static NodeCluster serve(LiveMember member, GatewayStore store) {
         var cluster = cluster(member);
-        var answers = cluster.answers(replica.replay(), () -> false, _ -> new byte[1]);
+        var answers = cluster.requestHandler(store.replay(), () -> false, _ -> new byte[1]);
         member.desk()
                 .open(
                         new RemoteSessionService.Service(
-                                new StoreDatabase(replica).locks(),
+                                new StoreDatabase(store).locks(),
                                 question -> question,
                                 () -> {},
                                 () -> member.store().position().revision(),
-                                replica::progress,
+                                store::progress,
                                 answers,
-                                () -> replica.open(Recency.STRICT),
+                                () -> store.open(Recency.STRICT),
                                 _ -> null,
-                                replica::awaitTerm));
-        cluster.askBy((other, question) ->
+                                store::awaitTerm));
+        cluster.setTransport((other, question) ->
                 other.id().equals(member.id())
                         ? answers.apply(question)
                         : member.leader().sessions(other, question, 1_000));
@@ -115,9 +115,9 @@ class SqlReplicationTest {
     private static Map<MemberId, GatewayStore> serveAll() throws IOException {
         var replicas = new HashMap<MemberId, GatewayStore>();
         for (var member : members.running()) {
-            var replica = replica(member, Client.PATIENCE);
-            serve(member, replica);
-            replicas.put(member.id(), replica);
+            var store = replica(member, Client.PATIENCE);
+            serve(member, store);
+            replicas.put(member.id(), store);
         }
         return replicas;
     }
@@ -133,10 +133,10 @@ class SqlReplicationTest {
     }
 
     private static GatewayStore replica(
-            LiveMember member, AsyncCommitTracker promises, Duration patience) {
+            LiveMember member, AsyncCommitTracker asyncCommits, Duration patience) {
         var gateway = member.gateway();
         return new GatewayStore(
-                gateway, new FormatGate(gateway), member.leader(), promises, patience);
+                gateway, new FormatGate(gateway), member.leader(), asyncCommits, patience);
     }
 
     private static long seen(LiveMember member, Recency recency) throws IOException {
@@ -196,11 +196,11 @@ class SqlReplicationTest {
                 () -> {
                     var asked = Thread.startVirtualThread(() -> ask(comparisons.getFirst()));
                     while (asked.isAlive()) {
-                        comparisons.forEach(DigestCheck::look);
+                        comparisons.forEach(DigestCheck::runUpkeep);
                         seen.add(wrong.gateway().isDeviant());
                     }
                     return seen.contains(true)
-                            && comparisons.getFirst().ask(Duration.ZERO).size() == 3
+                            && comparisons.getFirst().checkNow(Duration.ZERO).size() == 3
                             && members.running().stream().noneMatch(m -> m.gateway().isDeviant())
                             && wrong.store().openReadView().setting("stray") == null;
                 });
@@ -210,8 +210,8 @@ class SqlReplicationTest {
     @Test
     void aMemberThatDeviates_refusesQueriesAndConnections_untilItIsWell() throws Exception {
         var wrong = members.followersOf(members.awaitLeader()).getFirst();
-        var replica = replica(wrong, Client.PATIENCE);
-        var database = new StoreDatabase(replica);
+        var store = replica(wrong, Client.PATIENCE);
+        var database = new StoreDatabase(store);
         var engine = new SqlEngine(database, cluster(wrong));
         var catalog = new CatalogStore(wrong.id().name());
         try (var sessions = new Sessions(database, catalog, engine, 0, 10);
@@ -227,7 +227,7 @@ class SqlReplicationTest {
                 assertIsInRecovery(() -> connect(port).close());
                 for (var mode : Recency.Mode.values()) {
                     var recency = new Recency(mode, 60_000, Recency.WhenStale.WAIT, 0);
-                    assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.open(recency).close());
+                    assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(recency).close());
                 }
             } finally {
                 wrong.gateway().setDeviant(false);
@@ -267,7 +267,7 @@ class SqlReplicationTest {
         var old = members.awaitLeader();
         var others = members.followersOf(old);
         var files = root.resolve("promised" + first);
-        var replica = replica(old, new AsyncCommitTracker(old.gateway(), files), Client.PATIENCE);
+        var store = replica(old, new AsyncCommitTracker(old.gateway(), files), Client.PATIENCE);
         Await.until(
                 "it leads, and all can read what SQL writes",
                 () -> {
@@ -275,7 +275,7 @@ class SqlReplicationTest {
                             .forEach(member ->
                                     new FormatGate(member.gateway())
                                             .advance(_ -> Feature.NEWEST_FORMAT));
-                    return replica.term() != 0 && new FormatGate(old.gateway()).allows(Feature.SQL);
+                    return store.term() != 0 && new FormatGate(old.gateway()).allows(Feature.SQL);
                 });
         var session = new SessionAsyncCommits();
         var promised = new ArrayList<Long>();
@@ -283,7 +283,7 @@ class SqlReplicationTest {
         clientOf(old).put(Client.newKey(), "value");
         members.isolate(old);
         var committing =
-                Thread.startVirtualThread(() -> commitEarly(replica, session, first, promised));
+                Thread.startVirtualThread(() -> commitEarly(store, session, first, promised));
         members.awaitLeaderOtherThan(old);
         for (int number = 0; number < 3; number++) {
             assertThat(others.getFirst().store().record(row(first + number))).isNull();
@@ -303,7 +303,7 @@ class SqlReplicationTest {
         Await.until(
                 "all can read what was lost",
                 () -> {
-                    nextLife.look();
+                    nextLife.runUpkeep();
                     return cluster(others.getFirst()).lostCommits().stream()
                             .map(Cluster.LostCommit::id)
                             .toList()
@@ -318,10 +318,10 @@ class SqlReplicationTest {
 
     /// @param promised gets the numbers of those that no majority had when they returned
     private static void commitEarly(
-            GatewayStore replica, SessionAsyncCommits session, int first, List<Long> promised) {
-        var database = new StoreDatabase(replica);
-        long term = replica.term();
-        for (int number = first; number < first + 3 && replica.term() == term; number++) {
+            GatewayStore store, SessionAsyncCommits session, int first, List<Long> promised) {
+        var database = new StoreDatabase(store);
+        long term = store.term();
+        for (int number = first; number < first + 3 && store.term() == term; number++) {
             var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
             try {
                 transaction.beginStatement(false);
@@ -347,9 +347,9 @@ class SqlReplicationTest {
                 new LogStatistics(member.log()::gauges, Path.of(""), new CommitTimes()));
     }
 
-    private static void ask(DigestCheck comparison) {
+    private static void ask(DigestCheck digestCheck) {
         try {
-            var _ = comparison.ask(Duration.ofSeconds(1));
+            var _ = digestCheck.checkNow(Duration.ofSeconds(1));
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
@@ -359,7 +359,7 @@ class SqlReplicationTest {
     void aFollowerIsPromoted_andAllSeeIt() throws Exception {
         var old = members.awaitLeader();
         var heir = members.followersOf(old).getFirst();
-        var chronicle = new EventLog(heir.gateway(), () -> -1, () -> LeadershipOffer.NONE);
+        var eventLog = new EventLog(heir.gateway(), () -> -1, () -> LeadershipOffer.NONE);
         var cluster = cluster(heir);
 
         Await.until(
@@ -383,7 +383,7 @@ class SqlReplicationTest {
                                                 && node.lsn() == cluster.position().lsn()));
         assertThat(cluster.nodes()).filteredOn(node -> node.isLeader()).hasSize(1);
 
-        chronicle.sample();
+        eventLog.sample();
         Await.until(
                 "everybody can read who leads since when",
                 () ->
@@ -400,8 +400,8 @@ class SqlReplicationTest {
         Await.until(
                 "the setting is known",
                 () -> {
-                    chronicle.look(Map.of("work_mem", "64MB"));
-                    return chronicle.all().stream()
+                    eventLog.recordChanges(Map.of("work_mem", "64MB"));
+                    return eventLog.all().stream()
                             .anyMatch(event -> event.detail().equals("work_mem = 64MB"));
                 });
     }
@@ -433,10 +433,10 @@ class SqlReplicationTest {
 
     /// Whether a commit would return after it has looked so often.
     private static boolean isCopied(
-            GatewayStore replica, String names, boolean isApplied, int looks) {
+            GatewayStore store, String names, boolean isApplied, int looks) {
         var named = StandbyNames.parse(names);
         var left = new AtomicInteger(looks);
-        return replica.awaitCopies(
+        return store.awaitCopies(
                 new SyncStandbyRule(named.isAny(), named.count(), named::priority, isApplied),
                 () -> left.decrementAndGet() > 0);
     }
@@ -520,7 +520,7 @@ class SqlReplicationTest {
         for (byte number = 10; unknown.isEmpty(); number++) {
             members.settle();
             var old = members.awaitLeader();
-            var replica = replica(old, Duration.ofHours(1));
+            var store = replica(old, Duration.ofHours(1));
             Await.until(
                     "all can read what SQL writes",
                     () -> {
@@ -530,21 +530,20 @@ class SqlReplicationTest {
                                                 .advance(_ -> Feature.NEWEST_FORMAT));
                         return new FormatGate(old.gateway()).allows(Feature.SQL);
                     });
-            var id = new TxnId(0, replica.newId());
+            var id = new TxnId(0, store.newId());
             List<Write> writes = List.of(new Write.Put(Key.wrap(row(number)), new byte[] {1}));
             var effects =
                     new ReplicatedStore.Effects(id, 0, 0, writes, List.of(), List.of(), null, 200);
             members.isolate(old);
 
             var failure =
-                    catchThrowableOfType(
-                            SqlException.class, () -> replica.commitForClient(effects));
+                    catchThrowableOfType(SqlException.class, () -> store.commitForClient(effects));
 
             // Their patience is an hour.
-            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.open(Recency.STRICT));
+            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(Recency.STRICT));
             var later =
                     new ReplicatedStore.Effects(
-                            new TxnId(0, replica.newId()),
+                            new TxnId(0, store.newId()),
                             0,
                             0,
                             writes,
@@ -552,8 +551,8 @@ class SqlReplicationTest {
                             List.of(),
                             null,
                             0);
-            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> replica.commit(later));
-            replica.open().close();
+            assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.commit(later));
+            store.open().close();
             if (failure.state() != SqlState.CANNOT_CONNECT_NOW) {
                 assertThat(failure.state()).isEqualTo(SqlState.TRANSACTION_RESOLUTION_UNKNOWN);
                 assertThat(failure.fields().detail()).contains(" " + id.low() + " ");

@@ -62,7 +62,7 @@ class CheckpointTest {
             new StoreFiles(SMALL, new ChangeFeed(1 << 20), LeaseListener.NONE);
     private Store store;
     private final LogHolds holds = new LogHolds(ServedCheckpoints.KEPT);
-    private ServedCheckpoints shelf;
+    private ServedCheckpoints checkpoints;
     private long reserve;
     private Server server;
     private ManagedChannel channel;
@@ -119,7 +119,7 @@ class CheckpointTest {
                 OpenCheckpointRequest request, StreamObserver<OpenCheckpointResponse> answer) {
             wire.asked.add(request);
             try {
-                answer.onNext(shelf.open(request.getCheckpoint()));
+                answer.onNext(checkpoints.open(request.getCheckpoint()));
                 answer.onCompleted();
             } catch (IOException e) {
                 throw new AssertionError(e);
@@ -130,7 +130,7 @@ class CheckpointTest {
         public void readCheckpoint(
                 ReadCheckpointRequest request, StreamObserver<CheckpointChunk> answer) {
             wire.asked.add(request);
-            shelf.read(request, (ServerCallStreamObserver<CheckpointChunk>) answer);
+            checkpoints.read(request, (ServerCallStreamObserver<CheckpointChunk>) answer);
         }
 
         @Override
@@ -138,7 +138,7 @@ class CheckpointTest {
                 CloseCheckpointRequest request, StreamObserver<CloseCheckpointResponse> answer) {
             wire.asked.add(request);
             try {
-                shelf.close(request.getCheckpoint());
+                checkpoints.close(request.getCheckpoint());
                 answer.onNext(CloseCheckpointResponse.getDefaultInstance());
                 answer.onCompleted();
             } catch (IOException e) {
@@ -156,7 +156,7 @@ class CheckpointTest {
             random.nextBytes(value);
             apply(i, value);
         }
-        shelf = new ServedCheckpoints(root.resolve("outgoing"), () -> store, 0, loop, holds);
+        checkpoints = new ServedCheckpoints(root.resolve("outgoing"), () -> store, 0, loop, holds);
         var name = UUID.randomUUID().toString();
         server =
                 InProcessServerBuilder.forName(name)
@@ -327,7 +327,7 @@ class CheckpointTest {
     void whatTheSenderHasForgotten_isFetchedFromTheBeginning() throws Exception {
         wire.spoil = breakInTheLargestFile();
         assertThatThrownBy(this::fetch).isInstanceOf(IOException.class);
-        shelf.close(wire.reads().getFirst().getCheckpoint());
+        checkpoints.close(wire.reads().getFirst().getCheckpoint());
         Files.writeString(into().resolve("left-over"), "of the other checkpoint");
         apply(21, new byte[10]);
 
@@ -355,7 +355,7 @@ class CheckpointTest {
 
     @Test
     void whoAsksForWhatIsNotThere_isRefused_andTheOthersAreServed() throws Exception {
-        var opened = shelf.open("");
+        var opened = checkpoints.open("");
         var file = opened.getFiles(0).getName();
         var good =
                 ReadCheckpointRequest.newBuilder()

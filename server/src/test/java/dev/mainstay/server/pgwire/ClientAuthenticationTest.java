@@ -28,7 +28,7 @@ class ClientAuthenticationTest {
     @BeforeEach
     void open() throws IOException {
         trusting = PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {});
-        var door = new PgPort.Door(_ -> false, null, false);
+        var door = new PgPort.AuthConfig(_ -> false, null, false);
         asking = PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, door);
     }
 
@@ -87,12 +87,12 @@ class ClientAuthenticationTest {
         try (var known = connect(trusting, "postgres", "");
                 var silent = new Socket(InetAddress.ofLiteral("127.0.0.1"), trusting.port())) {
             silent.setSoTimeout(10);
-            trusting.endLate(System.nanoTime());
+            trusting.checkClients(System.nanoTime());
             assertThatThrownBy(() -> silent.getInputStream().read())
                     .isInstanceOf(SocketTimeoutException.class);
             boolean isOver = false;
             while (!isOver) {
-                trusting.endLate(System.nanoTime() + TimeUnit.SECONDS.toNanos(61));
+                trusting.checkClients(System.nanoTime() + TimeUnit.SECONDS.toNanos(61));
                 try {
                     isOver = silent.getInputStream().read() == -1;
                 } catch (SocketTimeoutException _) {

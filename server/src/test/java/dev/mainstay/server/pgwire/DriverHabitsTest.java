@@ -98,7 +98,7 @@ class DriverHabitsTest {
             assertThatThrownBy(() -> run(gone, "select pg_sleep(3600)"))
                     .isInstanceOf(SQLException.class);
             while (column(other, "select pg_try_advisory_lock(4711)").contains(false)) {
-                server.endLate(System.nanoTime());
+                server.checkClients(System.nanoTime());
             }
             assertThat(column(other, "select pg_advisory_unlock(4711)")).containsExactly(true);
         }

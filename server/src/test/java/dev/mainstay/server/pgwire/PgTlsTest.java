@@ -33,15 +33,15 @@ class PgTlsTest {
     void open() throws IOException, SQLException {
         ours = new OwnAuthority(folder);
         tls = Tls.open(ours.first());
-        near = open(PgPort.Door.of(tls, true));
-        far = open(new PgPort.Door(_ -> false, tls, true));
+        near = open(PgPort.AuthConfig.of(tls, true));
+        far = open(new PgPort.AuthConfig(_ -> false, tls, true));
         try (var connection = connect(near, "disable", "");
                 var statement = connection.createStatement()) {
             statement.execute("alter role postgres password 'open'");
         }
     }
 
-    private PgPort open(PgPort.Door door) throws IOException {
+    private PgPort open(PgPort.AuthConfig door) throws IOException {
         return PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, door);
     }
 
@@ -89,7 +89,7 @@ class PgTlsTest {
         try (var before = connect(gone);
                 var other = connect(ours.client("stays"))) {
             ours.revoke(gone, tls);
-            far.look();
+            far.closeUntrusted();
 
             assertThat(before.isValid(0)).isFalse();
             assertThat(other.isValid(0)).isTrue();

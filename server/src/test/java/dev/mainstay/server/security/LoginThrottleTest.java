@@ -14,12 +14,12 @@ class LoginThrottleTest {
 
     @Test
     void eachFailure_doublesThePauseOfItsAddress_untilAMinuteHasPassed() {
-        var attempts = new LoginThrottle();
+        var throttle = new LoginThrottle();
 
-        assertThat(IntStream.range(0, 7).mapToObj(now -> attempts.pauseMillis("a", now)))
+        assertThat(IntStream.range(0, 7).mapToObj(now -> throttle.pauseMillis("a", now)))
                 .containsExactly(100L, 200L, 400L, 800L, 1_600L, 3_200L, 3_200L);
-        assertThat(attempts.pauseMillis("b", 7)).isEqualTo(100);
-        assertThat(attempts.pauseMillis("a", LATER)).isEqualTo(100);
+        assertThat(throttle.pauseMillis("b", 7)).isEqualTo(100);
+        assertThat(throttle.pauseMillis("a", LATER)).isEqualTo(100);
     }
 
     @Test

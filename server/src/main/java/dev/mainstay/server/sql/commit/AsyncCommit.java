@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 record AsyncCommit(Author author, long micros, Commit command) {
 
     private static final int FIELDS = 5;
-    private static final String BETWEEN = "\t";
+    private static final String SEPARATOR = "\t";
 
     TxnId id() {
         return command.id();
@@ -26,7 +26,7 @@ record AsyncCommit(Author author, long micros, Commit command) {
 
     String line() {
         return String.join(
-                BETWEEN,
+                SEPARATOR,
                 text(author.database()),
                 text(author.user()),
                 Integer.toString(author.processId()),
@@ -40,7 +40,7 @@ record AsyncCommit(Author author, long micros, Commit command) {
 
     /// Parses a line; returns null if the line is incomplete.
     static @Nullable AsyncCommit read(String line) {
-        var fields = line.split(BETWEEN, -1);
+        var fields = line.split(SEPARATOR, -1);
         if (fields.length < FIELDS) {
             return null;
         }

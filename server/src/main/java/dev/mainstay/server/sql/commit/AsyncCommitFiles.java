@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// are not synced, because asynchronous commits may be lost anyway. Any thread.
 final class AsyncCommitFiles implements AutoCloseable {
 
-    private static final long PART_BYTES = 4 << 20;
+    private static final long SEGMENT_BYTES = 4 << 20;
 
     private final Path directory;
 
@@ -24,20 +24,20 @@ final class AsyncCommitFiles implements AutoCloseable {
     private final List<Path> past = new ArrayList<>();
 
     /// Guarded by `this`, like the next two fields.
-    private final List<Part> parts = new ArrayList<>();
+    private final List<Segment> segments = new ArrayList<>();
 
-    private @Nullable Part current;
+    private @Nullable Segment current;
 
     private int number;
 
     /// One file, and how many of its commits are undecided.
-    static final class Part {
+    static final class Segment {
 
         private final Path path;
         private final FileChannel channel;
         private final AtomicInteger open = new AtomicInteger();
 
-        private Part(Path path, FileChannel channel) {
+        private Segment(Path path, FileChannel channel) {
             this.path = path;
             this.channel = channel;
         }
@@ -61,16 +61,16 @@ final class AsyncCommitFiles implements AutoCloseable {
             var text = Files.readString(file, StandardCharsets.ISO_8859_1);
             // The last line may have been cut off.
             for (var line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
-                var promise = AsyncCommit.read(line);
-                if (promise != null) {
-                    found.add(promise);
+                var asyncCommit = AsyncCommit.read(line);
+                if (asyncCommit != null) {
+                    found.add(asyncCommit);
                 }
             }
         }
         return found;
     }
 
-    synchronized void forgetPast() throws IOException {
+    synchronized void deletePast() throws IOException {
         for (var file : past) {
             Files.deleteIfExists(file);
         }
@@ -78,47 +78,47 @@ final class AsyncCommitFiles implements AutoCloseable {
     }
 
     /// Appends a commit, and returns its file for [#markDecided].
-    synchronized Part add(AsyncCommit promise) throws IOException {
-        var part = current;
-        if (part == null || part.channel.position() > PART_BYTES) {
-            part = begin();
+    synchronized Segment add(AsyncCommit asyncCommit) throws IOException {
+        var segment = current;
+        if (segment == null || segment.channel.position() > SEGMENT_BYTES) {
+            segment = begin();
         }
-        var line = ByteBuffer.wrap((promise.line() + "\n").getBytes(StandardCharsets.UTF_8));
+        var line = ByteBuffer.wrap((asyncCommit.line() + "\n").getBytes(StandardCharsets.UTF_8));
         while (line.hasRemaining()) {
-            part.channel.write(line);
+            segment.channel.write(line);
         }
-        part.open.incrementAndGet();
-        return part;
+        segment.open.incrementAndGet();
+        return segment;
     }
 
-    private Part begin() throws IOException {
+    private Segment begin() throws IOException {
         Files.createDirectories(directory);
         number++;
         var path = directory.resolve("%08d".formatted(number));
-        var part =
-                new Part(
+        var segment =
+                new Segment(
                         path,
                         FileChannel.open(
                                 path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
-        parts.add(part);
-        current = part;
-        return part;
+        segments.add(segment);
+        current = segment;
+        return segment;
     }
 
     /// Notes that one commit of a file is no longer needed. Takes no lock, so that it never waits
     /// for a write.
-    static void end(Part part) {
-        part.open.decrementAndGet();
+    static void markDecided(Segment segment) {
+        segment.open.decrementAndGet();
     }
 
     /// Deletes the files whose commits are all decided.
-    synchronized void tidy() throws IOException {
-        for (var part : List.copyOf(parts)) {
-            if (part.open.get() == 0) {
-                parts.remove(part);
-                part.channel.close();
-                Files.deleteIfExists(part.path);
-                current = part.equals(current) ? null : current;
+    synchronized void deleteDecided() throws IOException {
+        for (var segment : List.copyOf(segments)) {
+            if (segment.open.get() == 0) {
+                segments.remove(segment);
+                segment.channel.close();
+                Files.deleteIfExists(segment.path);
+                current = segment.equals(current) ? null : current;
             }
         }
     }
@@ -126,9 +126,9 @@ final class AsyncCommitFiles implements AutoCloseable {
     /// Closes the files. Those with undecided commits stay for the next run.
     @Override
     public synchronized void close() throws IOException {
-        tidy();
-        for (var part : parts) {
-            part.channel.close();
+        deleteDecided();
+        for (var segment : segments) {
+            segment.channel.close();
         }
     }
 }

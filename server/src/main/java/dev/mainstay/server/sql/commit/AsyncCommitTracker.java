@@ -36,28 +36,29 @@ public final class AsyncCommitTracker implements AutoCloseable {
     private final AsyncCommitFiles files;
 
     /// Commits with an unknown outcome, which [#runUpkeep] resolves.
-    private final Queue<Open> doubtful = new ConcurrentLinkedQueue<>();
+    private final Queue<Pending> inDoubt = new ConcurrentLinkedQueue<>();
 
-    private final Queue<Open> lost = new ConcurrentLinkedQueue<>();
+    private final Queue<Pending> lost = new ConcurrentLinkedQueue<>();
 
     /// How many commits of earlier runs are still unresolved.
     private final AtomicInteger past;
 
     /// @param file null for a commit of an earlier run
     /// @param onDecided receives the final status
-    record Open(
-            AsyncCommit promise,
-            AsyncCommitFiles.@Nullable Part part,
-            Consumer<TransactionStatus> over,
+    record Pending(
+            AsyncCommit asyncCommit,
+            AsyncCommitFiles.@Nullable Segment file,
+            Consumer<TransactionStatus> onDecided,
             boolean isCertain) {}
 
     /// @param directory where undecided commits are recorded
     public AsyncCommitTracker(Gateway gateway, Path directory) throws IOException {
         this.gateway = gateway;
         files = new AsyncCommitFiles(directory);
-        var promises = files.readPast();
-        promises.forEach(promise -> doubtful.add(new Open(promise, null, _ -> {}, true)));
-        past = new AtomicInteger(promises.size());
+        var recovered = files.readPast();
+        recovered.forEach(
+                asyncCommit -> inDoubt.add(new Pending(asyncCommit, null, _ -> {}, true)));
+        past = new AtomicInteger(recovered.size());
     }
 
     /// Proposes a commit. Returns null as soon as the command is in this leader's log; `onDecided`
@@ -69,24 +70,25 @@ public final class AsyncCommitTracker implements AutoCloseable {
             Commit command,
             Author author,
             long deadline,
-            BooleanSupplier isSame,
-            Consumer<TransactionStatus> over)
+            BooleanSupplier isSameTerm,
+            Consumer<TransactionStatus> onDecided)
             throws InterruptedException {
         var outcome = new CompletableFuture<Outcome>();
-        var isPlaced = new ArrayBlockingQueue<Boolean>(1);
+        var isAppended = new ArrayBlockingQueue<Boolean>(1);
         gateway.writeEarly(
                 command,
                 deadline,
-                () -> isPlaced.offer(true),
+                () -> isAppended.offer(true),
                 known -> {
                     outcome.complete(known);
-                    isPlaced.offer(false);
+                    isAppended.offer(false);
                 });
-        if (isPlaced.take() && !outcome.isDone() && isSame.getAsBoolean()) {
+        if (isAppended.take() && !outcome.isDone() && isSameTerm.getAsBoolean()) {
             try {
-                var promise = new AsyncCommit(author, System.currentTimeMillis() * 1_000, command);
-                var open = new Open(promise, files.add(promise), over, true);
-                var _ = outcome.thenAccept(known -> decide(open, known));
+                var asyncCommit =
+                        new AsyncCommit(author, System.currentTimeMillis() * 1_000, command);
+                var pending = new Pending(asyncCommit, files.add(asyncCommit), onDecided, true);
+                var _ = outcome.thenAccept(known -> decide(pending, known));
                 return null;
             } catch (IOException e) {
                 LOG.warn("a commit waits for the majority: it could not be noted", e);
@@ -101,41 +103,46 @@ public final class AsyncCommitTracker implements AutoCloseable {
         return answer.take();
     }
 
-    private void decide(Open open, Outcome outcome) {
+    private void decide(Pending pending, Outcome outcome) {
         if (outcome instanceof Outcome.Applied(_, _, var result)) {
             var status = TransactionStatus.of(result.verdict());
             if (status == TransactionStatus.COMMITTED) {
-                forget(open);
-                open.over.accept(status);
+                forget(pending);
+                pending.onDecided.accept(status);
             } else {
-                lost.add(new Open(open.promise, open.part, open.over, status != null));
-                open.over.accept(TransactionStatus.ABORTED);
+                lost.add(
+                        new Pending(
+                                pending.asyncCommit,
+                                pending.file,
+                                pending.onDecided,
+                                status != null));
+                pending.onDecided.accept(TransactionStatus.ABORTED);
             }
         } else {
-            doubtful.add(open);
+            inDoubt.add(pending);
         }
     }
 
-    private void forget(Open open) {
-        if (open.part == null) {
+    private void forget(Pending pending) {
+        if (pending.file == null) {
             past.decrementAndGet();
         } else {
-            AsyncCommitFiles.end(open.part);
+            AsyncCommitFiles.markDecided(pending.file);
         }
     }
 
     /// Resolves commits in doubt, records lost ones and deletes old files. Called periodically by
     /// one thread, which may block.
-    public void look() {
+    public void runUpkeep() {
         try {
             if (gateway.standing().leader() != null) {
-                ask();
-                report();
+                resolveInDoubt();
+                recordLost();
             }
             if (past.get() == 0) {
-                files.forgetPast();
+                files.deletePast();
             }
-            files.tidy();
+            files.deleteDecided();
         } catch (IOException e) {
             LOG.warn("what was promised before cannot be looked after", e);
         } catch (InterruptedException e) {
@@ -145,10 +152,10 @@ public final class AsyncCommitTracker implements AutoCloseable {
 
     /// Sends `VoidTxn` for each commit in doubt. That decides it: if it has not committed yet, it
     /// never will.
-    private void ask() {
-        for (var open = doubtful.poll(); open != null; open = doubtful.poll()) {
-            var asked = open;
-            var command = open.promise.command();
+    private void resolveInDoubt() {
+        for (var pending = inDoubt.poll(); pending != null; pending = inDoubt.poll()) {
+            var asked = pending;
+            var command = pending.asyncCommit.command();
             gateway.write(
                     new VoidTxn(command.id(), command.since()),
                     System.nanoTime() + ASK_NANOS,
@@ -156,22 +163,22 @@ public final class AsyncCommitTracker implements AutoCloseable {
         }
     }
 
-    private void report() throws InterruptedException {
-        var all = new ArrayList<Open>();
-        for (var open = lost.poll(); open != null; open = lost.poll()) {
-            all.add(open);
+    private void recordLost() throws InterruptedException {
+        var all = new ArrayList<Pending>();
+        for (var pending = lost.poll(); pending != null; pending = lost.poll()) {
+            all.add(pending);
         }
-        all.sort(Comparator.comparingLong(open -> open.promise.micros()));
+        all.sort(Comparator.comparingLong(pending -> pending.asyncCommit.micros()));
         for (var part : LostCommits.parts(gateway, all)) {
             if (isStored(part.command())) {
-                part.told().forEach(this::forget);
+                part.commits().forEach(this::forget);
             } else {
-                lost.addAll(part.told());
+                lost.addAll(part.commits());
             }
         }
         if (!all.isEmpty()) {
             LOG.warn("{} commits were lost that had not waited for a majority", all.size());
-            for (var old : LostCommits.old(gateway)) {
+            for (var old : LostCommits.deletions(gateway)) {
                 var _ = isStored(old);
             }
         }

@@ -24,7 +24,7 @@ final class CommitVerdicts {
     }
 
     /// Throws unless a part of a large transaction was stored: without it the commit would fail.
-    static void staged(Outcome outcome) {
+    static void requireStaged(Outcome outcome) {
         boolean isStored =
                 outcome instanceof Outcome.Applied(_, _, var result)
                         && result.verdict() instanceof Verdict.Done;

@@ -1,7 +1,7 @@
 package dev.mainstay.server.sql.commit;
 
 import static dev.mainstay.server.sql.commit.CommitVerdicts.answer;
-import static dev.mainstay.server.sql.commit.CommitVerdicts.staged;
+import static dev.mainstay.server.sql.commit.CommitVerdicts.requireStaged;
 import static dev.mainstay.server.sql.commit.CommitVerdicts.unavailable;
 import static dev.mainstay.server.sql.commit.CommitVerdicts.unknown;
 
@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
 public final class GatewayStore implements ReplicatedStore {
 
     private static final long RETRY_NANOS = 5_000_000;
-    private static final long LOOK_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
     /// Half of libpq's shortest `connect_timeout`.
-    private static final long GUEST_NANOS = 1_000_000_000;
+    private static final long ADMISSION_NANOS = 1_000_000_000;
 
     private static final long CATCH_UP_NANOS = 500_000_000;
 
@@ -56,13 +56,13 @@ public final class GatewayStore implements ReplicatedStore {
 
     private final CommitTimes times = new CommitTimes();
 
-    private final LeaderViews leaderStates;
+    private final LeaderViews leaderViews;
 
     private final LeaderLink link;
-    private final StandbyWait copies;
-    private final AsyncCommitTracker promises;
+    private final StandbyWait standbyWait;
+    private final AsyncCommitTracker asyncCommits;
     private final LockRecovery recovery;
-    private final ReplayControl replay = new ReplayControl(this::open, this::mustGoOn);
+    private final ReplayControl replay = new ReplayControl(this::open, this::mustResumeReplay);
 
     /// @param link carries requests to the leader
     /// @param timeout how long a statement waits for a leader or a majority
@@ -70,22 +70,22 @@ public final class GatewayStore implements ReplicatedStore {
             Gateway gateway,
             FormatGate formats,
             LeaderLink link,
-            AsyncCommitTracker promises,
+            AsyncCommitTracker asyncCommits,
             Duration timeout) {
         this.link = link;
-        this.promises = promises;
-        copies = new StandbyWait(gateway, link);
-        leaderStates = new LeaderViews(gateway, link, this::awaitLeader);
+        this.asyncCommits = asyncCommits;
+        standbyWait = new StandbyWait(gateway, link);
+        leaderViews = new LeaderViews(gateway, link, this::awaitLeader);
         this.gateway = gateway;
         this.formats = formats;
         this.timeoutNanos = timeout.toNanos();
         recovery = new LockRecovery(gateway, formats, link);
-        link.attach(recovery::known);
+        link.attach(recovery::nodeStatus);
     }
 
     /// Returns whether a paused or delayed replay must resume. A full disk is one reason: the old
     /// view keeps the space of everything that has changed since.
-    private boolean mustGoOn() {
+    private boolean mustResumeReplay() {
         return term() != 0 || gateway.isDiskFull() || gateway.isDeviant();
     }
 
@@ -107,7 +107,7 @@ public final class GatewayStore implements ReplicatedStore {
         switch (recency.mode()) {
             case STRICT -> awaitStrict();
             case BOUNDED -> {
-                var elsewhere = leaderStates.instead(recency);
+                var elsewhere = leaderViews.openIfStale(recency);
                 if (elsewhere != null) {
                     return elsewhere;
                 }
@@ -153,14 +153,14 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     private void awaitFresh(Recency recency) {
-        if (!leaderStates.isFresh(recency)) {
+        if (!leaderViews.isFresh(recency)) {
             await(ready -> gateway.whenFresh(recency.staleMillis(), deadline(), ready));
         }
     }
 
     /// Fails at once on a leader that is cut off: waiting would be useless, and would keep the
     /// client from trying other nodes.
-    private void checkReach() {
+    private void checkNotCutOff() {
         if (gateway.isCutOff()) {
             throw unavailable(
                     "this node was the leader, and no majority of the members answers it");
@@ -168,10 +168,10 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     private void await(Consumer<Consumer<Readiness>> question) {
-        checkReach();
+        checkNotCutOff();
         var ready = new BlockingReply<Readiness>();
         question.accept(ready);
-        switch (take(() -> ready.take(this::checkReach))) {
+        switch (take(() -> ready.take(this::checkNotCutOff))) {
             case Readiness.Ready _ -> {}
             case Readiness.NoLeader(var reason) -> throw unavailable(reason);
             case Readiness.TooSlow _ -> throw unavailable("this node lags behind its leader");
@@ -187,14 +187,14 @@ public final class GatewayStore implements ReplicatedStore {
             if (deadline - System.nanoTime() < 0) {
                 throw new SqlException(
                                 SqlState.QUERY_CANCELED,
-                                "timed out while waiting for target LSN " + shown(lsn))
-                        .withDetail("This node has replayed up to " + shown(lsn()) + ".");
+                                "timed out while waiting for target LSN " + formatLsn(lsn))
+                        .withDetail("This node has replayed up to " + formatLsn(lsn()) + ".");
             }
-            LockSupport.parkNanos(LOOK_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
-    private static String shown(long lsn) {
+    private static String formatLsn(long lsn) {
         return "%X/%X".formatted(lsn >>> 32, lsn & 0xFFFF_FFFFL);
     }
 
@@ -229,7 +229,7 @@ public final class GatewayStore implements ReplicatedStore {
         if (gateway.isStarting()
                 && !gateway.standing().isLeader()
                 && gateway.membership().voters().size() != 1) {
-            awaitStart(System.nanoTime() + GUEST_NANOS);
+            awaitStart(System.nanoTime() + ADMISSION_NANOS);
         }
     }
 
@@ -309,7 +309,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public LockOwner placeElsewhere(int session) {
-        return link.place(awaitLeader(), session, this::awaitRevision);
+        return link.newLockOwner(awaitLeader(), session, this::awaitRevision);
     }
 
     @Override
@@ -319,12 +319,12 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public byte[] countElsewhere(byte[] question) {
-        return link.count(awaitLeader(), question);
+        return link.callSequence(awaitLeader(), question);
     }
 
     @Override
     public boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn) {
-        return this.copies.await(copies, goesOn);
+        return this.standbyWait.await(copies, goesOn);
     }
 
     @Override
@@ -334,7 +334,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     /// Returns this member's progress, for other nodes whose commits wait for it.
     public MemberProgress progress(long flushed, long applied) {
-        var reached = StandbyWait.own(gateway, flushed, applied);
+        var reached = StandbyWait.localProgress(gateway, flushed, applied);
         var shown = replay.position();
         return shown == null
                 ? reached
@@ -356,7 +356,7 @@ public final class GatewayStore implements ReplicatedStore {
                     return member.get();
                 }
             }
-            checkReach();
+            checkNotCutOff();
             if (deadline - System.nanoTime() < 0) {
                 throw unavailable("no leader is known");
             }
@@ -395,7 +395,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public Answer commitForClient(Effects effects) {
-        checkReach();
+        checkNotCutOff();
         awaitFormat();
         var id = effects.id();
         var commands = CommitCommands.of(effects, gateway.since(), this::newId);
@@ -403,7 +403,7 @@ public final class GatewayStore implements ReplicatedStore {
         long begin = System.nanoTime();
         var decided = new BlockingReply<Outcome>();
         gateway.write(commands.getLast(), deadline(effects), decided);
-        var outcome = last(decided, id);
+        var outcome = awaitOutcome(decided, id);
         times.commit.add(System.nanoTime() - begin);
         return answer(id, outcome);
     }
@@ -418,14 +418,14 @@ public final class GatewayStore implements ReplicatedStore {
             for (; sent < Math.min(last, answered + PARTS_IN_FLIGHT); sent++) {
                 gateway.write(parts.get(sent), deadline(effects), outcomes::add);
             }
-            staged(take(outcomes::take));
+            requireStaged(take(outcomes::take));
         }
     }
 
     @Override
     public @Nullable Answer commitEarly(
             Effects effects, Author author, Consumer<TransactionStatus> over) {
-        checkReach();
+        checkNotCutOff();
         awaitFormat();
         var id = effects.id();
         var commands = CommitCommands.of(effects, gateway.since(), this::newId);
@@ -434,7 +434,7 @@ public final class GatewayStore implements ReplicatedStore {
         }
         try {
             var outcome =
-                    promises.write(
+                    asyncCommits.write(
                             command, author, deadline(), () -> term() == command.lockTerm(), over);
             return outcome == null ? null : answer(id, outcome);
         } catch (InterruptedException e) {
@@ -444,7 +444,7 @@ public final class GatewayStore implements ReplicatedStore {
     }
 
     /// Waits for the commit's outcome. A session that is interrupted now gets "outcome unknown".
-    private static Outcome last(BlockingReply<Outcome> decided, TxnId id) {
+    private static Outcome awaitOutcome(BlockingReply<Outcome> decided, TxnId id) {
         try {
             return decided.take();
         } catch (InterruptedException e) {

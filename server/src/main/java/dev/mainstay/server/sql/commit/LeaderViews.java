@@ -21,7 +21,7 @@ final class LeaderViews {
     private final Supplier<Member> leader;
 
     /// The newest LSN that was read from the leader. Later reads must not see an older state.
-    private final AtomicLong shown = new AtomicLong();
+    private final AtomicLong newestLsnRead = new AtomicLong();
 
     /// @param leader waits for a leader; throws [LostException] if it is this node
     LeaderViews(Gateway gateway, LeaderLink link, Supplier<Member> leader) {
@@ -32,13 +32,13 @@ final class LeaderViews {
 
     /// Returns a view on the leader, or null if the local state is fresh enough, the session does
     /// not want the leader's, or the leader cannot be reached.
-    @Nullable ReadView instead(Recency recency) {
+    @Nullable ReadView openIfStale(Recency recency) {
         if (recency.whenStale() != WhenStale.LEADER || isEnough(recency)) {
             return null;
         }
         try {
-            var state = link.state(leader.get());
-            shown.accumulateAndGet(state.position().lsn(), Math::max);
+            var state = link.openView(leader.get());
+            newestLsnRead.accumulateAndGet(state.position().lsn(), Math::max);
             return state;
         } catch (LostException _) {
             return null;
@@ -49,7 +49,7 @@ final class LeaderViews {
         long millis = gateway.stalenessMillis();
         return millis >= 0
                 && millis <= recency.staleMillis()
-                && gateway.store().position().lsn() >= shown.get();
+                && gateway.store().position().lsn() >= newestLsnRead.get();
     }
 
     /// Returns whether this node is proven fresh enough. Throws 55000 instead of returning false if

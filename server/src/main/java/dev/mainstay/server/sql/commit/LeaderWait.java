@@ -11,13 +11,13 @@ import java.util.function.Supplier;
 /// waits here, and continues as soon as there is a leader. Any thread.
 public final class LeaderWait {
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /// After this long without a leader, connections no longer wait: the group may have lost its
     /// majority, and the node can still serve reads.
-    private static final long LASTS_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ELECTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long LOOK_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
 
     /// The share of the election timeout after which a silent leader counts as gone. An idle leader
     /// sends a heartbeat every 0.3 timeouts.
@@ -46,10 +46,10 @@ public final class LeaderWait {
         this.silentMillis = silentMillis;
         this.silentMillisMax = electionTimeout.toMillis() * SILENT;
         this.nanoTime = nanoTime;
-        ledNanos = nanoTime.getAsLong() - LASTS_NANOS;
+        ledNanos = nanoTime.getAsLong() - ELECTION_NANOS_MAX;
     }
 
-    private boolean isLed() {
+    private boolean hasLeader() {
         var now = standing.get();
         return now.isLeader()
                 ? now.isReady()
@@ -57,13 +57,13 @@ public final class LeaderWait {
     }
 
     /// Wakes the waiting connections if there is a leader. Called many times a second.
-    public void look() {
-        if (isLed()) {
-            end();
+    public void poll() {
+        if (hasLeader()) {
+            wakeWaiters();
         }
     }
 
-    private synchronized void end() {
+    private synchronized void wakeWaiters() {
         ledNanos = nanoTime.getAsLong();
         notifyAll();
     }
@@ -71,9 +71,9 @@ public final class LeaderWait {
     /// Waits up to a second for a leader, unless there has been none for a long time.
     public synchronized void await() {
         long begin = nanoTime.getAsLong();
-        for (long now = begin; isRecent(now) && now - begin < PATIENCE_NANOS && !isLed(); ) {
+        for (long now = begin; isRecent(now) && now - begin < WAIT_NANOS_MAX && !hasLeader(); ) {
             try {
-                wait(LOOK_MILLIS);
+                wait(POLL_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -83,6 +83,6 @@ public final class LeaderWait {
     }
 
     private boolean isRecent(long now) {
-        return now - ledNanos < LASTS_NANOS;
+        return now - ledNanos < ELECTION_NANOS_MAX;
     }
 }

@@ -33,9 +33,9 @@ final class LockRecovery {
         this.link = link;
     }
 
-    LeaderLink.Known known() {
+    LeaderLink.NodeStatus nodeStatus() {
         var now = gateway.standing();
-        return new LeaderLink.Known(
+        return new LeaderLink.NodeStatus(
                 now.leader(),
                 now.term(),
                 gateway.store().position().revision(),
@@ -49,19 +49,20 @@ final class LockRecovery {
             return;
         }
         var self = gateway.standing().self();
-        long patience = gateway.offer().isSwitchoverTo(term) ? SWITCHOVER_MILLIS : FAILOVER_MILLIS;
+        long timeoutMillis =
+                gateway.offer().isSwitchoverTo(term) ? SWITCHOVER_MILLIS : FAILOVER_MILLIS;
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var member : gateway.membership().members()) {
                 if (!member.id().equals(self)) {
-                    threads.execute(() -> ask(member, term, patience));
+                    threads.execute(() -> ask(member, term, timeoutMillis));
                 }
             }
         }
     }
 
-    private void ask(Member member, long term, long patience) {
+    private void ask(Member member, long term, long timeoutMillis) {
         try {
-            var _ = link.progress(member, 0, 0, patience);
+            var _ = link.progress(member, 0, 0, timeoutMillis);
             link.recover(member, term, RECLAIM_MILLIS);
         } catch (LostException | SqlException _) {
             // The member's sessions can still reclaim the locks that nobody else takes.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class LostCommits {
 
     private static final String PREFIX = "lost.";
-    private static final String BETWEEN = "\t";
+    private static final String SEPARATOR = "\t";
     private static final String UNKNOWN = "unknown";
     private static final int REVISION_BYTES = 8;
     private static final int PART_BYTES = 200_000;
@@ -28,25 +28,29 @@ public final class LostCommits {
     private LostCommits() {}
 
     /// The command that stores one setting, and the commits that it lists.
-    record Part(PutSetting command, List<AsyncCommitTracker.Open> told) {}
+    record Part(PutSetting command, List<AsyncCommitTracker.Pending> commits) {}
 
-    static List<Part> parts(Gateway gateway, List<AsyncCommitTracker.Open> lost) {
+    static List<Part> parts(Gateway gateway, List<AsyncCommitTracker.Pending> lost) {
         var parts = new ArrayList<Part>();
-        var told = new ArrayList<AsyncCommitTracker.Open>();
-        var head = gateway.standing().self().name() + BETWEEN + micros() + "\n";
+        var commits = new ArrayList<AsyncCommitTracker.Pending>();
+        var head = gateway.standing().self().name() + SEPARATOR + micros() + "\n";
         var text = new StringBuilder(head);
-        for (var open : lost) {
-            var line = open.promise().line() + BETWEEN + (open.isCertain() ? "" : UNKNOWN) + "\n";
-            if (!told.isEmpty() && text.length() + line.length() > PART_BYTES) {
-                parts.add(part(gateway, parts.size(), text, told));
+        for (var pending : lost) {
+            var line =
+                    pending.asyncCommit().line()
+                            + SEPARATOR
+                            + (pending.isCertain() ? "" : UNKNOWN)
+                            + "\n";
+            if (!commits.isEmpty() && text.length() + line.length() > PART_BYTES) {
+                parts.add(part(gateway, parts.size(), text, commits));
                 text = new StringBuilder(head);
-                told = new ArrayList<>();
+                commits = new ArrayList<>();
             }
             text.append(line);
-            told.add(open);
+            commits.add(pending);
         }
-        if (!told.isEmpty()) {
-            parts.add(part(gateway, parts.size(), text, told));
+        if (!commits.isEmpty()) {
+            parts.add(part(gateway, parts.size(), text, commits));
         }
         return parts;
     }
@@ -56,12 +60,15 @@ public final class LostCommits {
     }
 
     private static Part part(
-            Gateway gateway, int number, StringBuilder text, List<AsyncCommitTracker.Open> told) {
+            Gateway gateway,
+            int number,
+            StringBuilder text,
+            List<AsyncCommitTracker.Pending> commits) {
         var id = gateway.newId();
         // The id keeps names unique when two nodes notice a loss at the same time.
         var name = name(micros()) + "." + HexFormat.of().toHexDigits(id.low()) + "." + number;
         var value = text.toString().getBytes(StandardCharsets.UTF_8);
-        return new Part(new PutSetting(id, gateway.since(), name, value, null), told);
+        return new Part(new PutSetting(id, gateway.since(), name, value, null), commits);
     }
 
     private static String name(long micros) {
@@ -69,7 +76,7 @@ public final class LostCommits {
     }
 
     /// Returns the commands that delete records that are too old or too many.
-    static List<PutSetting> old(Gateway gateway) {
+    static List<PutSetting> deletions(Gateway gateway) {
         var old = new ArrayList<PutSetting>();
         try (var view = gateway.store().openReadView()) {
             var stored = view.settings(PREFIX);
@@ -90,7 +97,7 @@ public final class LostCommits {
         try (var view = gateway.store().openReadView()) {
             for (var stored : view.settings(PREFIX)) {
                 var lines = new String(stored.value(), StandardCharsets.UTF_8).lines().toList();
-                var head = lines.getFirst().split(BETWEEN, -1);
+                var head = lines.getFirst().split(SEPARATOR, -1);
                 for (var line : lines.subList(1, lines.size())) {
                     var known = read(gateway, head[0], Long.parseLong(head[1]), line);
                     if (known != null) {
@@ -104,20 +111,20 @@ public final class LostCommits {
 
     private static @Nullable LostCommit read(
             Gateway gateway, String member, long noticed, String line) {
-        var promise = AsyncCommit.read(line);
-        return promise == null
+        var asyncCommit = AsyncCommit.read(line);
+        return asyncCommit == null
                 ? null
                 : new LostCommit(
-                        promise.id().low(),
+                        asyncCommit.id().low(),
                         member,
-                        promise.command().lockTerm(),
-                        promise.author().database(),
-                        promise.author().user(),
-                        promise.author().processId(),
-                        promise.micros() - EPOCH_MICROS,
+                        asyncCommit.command().lockTerm(),
+                        asyncCommit.author().database(),
+                        asyncCommit.author().user(),
+                        asyncCommit.author().processId(),
+                        asyncCommit.micros() - EPOCH_MICROS,
                         noticed - EPOCH_MICROS,
-                        !line.endsWith(BETWEEN + UNKNOWN),
-                        promise.command().writes().stream()
+                        !line.endsWith(SEPARATOR + UNKNOWN),
+                        asyncCommit.command().writes().stream()
                                 .map(write -> change(gateway, write))
                                 .toList());
     }

@@ -10,13 +10,13 @@ final class PollBackoff {
     private static final long LONGEST_NANOS = 5_000_000;
 
     /// A pause lasts 1/8 of the time waited so far, which bounds the added latency.
-    private static final int PART = 8;
+    private static final int DIVISOR = 8;
 
     private PollBackoff() {}
 
     /// @param began the time of the first poll, by [System#nanoTime]
     static void pause(long began) {
         LockSupport.parkNanos(
-                Math.clamp((System.nanoTime() - began) / PART, SHORTEST_NANOS, LONGEST_NANOS));
+                Math.clamp((System.nanoTime() - began) / DIVISOR, SHORTEST_NANOS, LONGEST_NANOS));
     }
 }

@@ -22,9 +22,9 @@ import java.util.function.BooleanSupplier;
 /// member has at most one progress request in flight, shared by all waiting commits. Any thread.
 final class StandbyWait {
 
-    private static final long LOOK_MILLIS = 20;
-    private static final long GLANCE_NANOS = 300_000;
-    private static final long PATIENCE_NANOS = 500_000_000;
+    private static final long CHECK_MILLIS = 20;
+    private static final long POLL_NANOS = 300_000;
+    private static final long REPLY_DELAY_NANOS_MAX = 500_000_000;
 
     /// After this long `FIRST` moves on to the next name, because the connection to a member that
     /// hangs or is cut off does not break. Well above the time for which a member delays its reply.
@@ -33,7 +33,7 @@ final class StandbyWait {
     private final Gateway gateway;
     private final LeaderLink link;
     private final ReentrantLock monitor = new ReentrantLock();
-    private final Condition news = monitor.newCondition();
+    private final Condition progressed = monitor.newCondition();
 
     /// Guarded by `monitor`, like the fields of the values.
     private final Map<MemberId, Watched> watched = new HashMap<>();
@@ -59,19 +59,19 @@ final class StandbyWait {
     /// Waits briefly until this member has reached both indexes, and returns its progress. Only
     /// entries known to be committed count as flushed: beyond them a former leader may have
     /// different entries.
-    static MemberProgress own(Gateway gateway, long flushed, long applied) {
-        long end = System.nanoTime() + PATIENCE_NANOS;
+    static MemberProgress localProgress(Gateway gateway, long flushed, long applied) {
+        long end = System.nanoTime() + REPLY_DELAY_NANOS_MAX;
         while (true) {
-            var now = own(gateway);
+            var now = localProgress(gateway);
             boolean isReached = now.flushed() >= flushed && now.applied() >= applied;
             if (isReached || System.nanoTime() - end >= 0) {
                 return now;
             }
-            LockSupport.parkNanos(GLANCE_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 
-    private static MemberProgress own(Gateway gateway) {
+    private static MemberProgress localProgress(Gateway gateway) {
         var standing = gateway.standing();
         return new MemberProgress(
                 Math.min(standing.flushed().value(), standing.committed().value()),
@@ -79,30 +79,30 @@ final class StandbyWait {
     }
 
     /// See [dev.mainstay.sql.txn.Database#awaitCopies].
-    boolean await(SyncStandbyRule copies, BooleanSupplier goesOn) {
+    boolean await(SyncStandbyRule rule, BooleanSupplier keepsWaiting) {
         long index = gateway.store().position().index();
         while (true) {
             monitor.lock();
             try {
-                if (isMet(copies, index)) {
+                if (isMet(rule, index)) {
                     return true;
                 }
-                var _ = news.await(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = progressed.await(CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;
             } finally {
                 monitor.unlock();
             }
-            if (!goesOn.getAsBoolean()) {
+            if (!keepsWaiting.getAsBoolean()) {
                 return false;
             }
         }
     }
 
-    private boolean isMet(SyncStandbyRule copies, long index) {
+    private boolean isMet(SyncStandbyRule rule, long index) {
         var membership = gateway.membership();
-        if (copies.count() == 0) {
+        if (rule.count() == 0) {
             var voters = membership.voters();
             long have = voters.stream().filter(voter -> has(voter, index, true)).count();
             return have > voters.size() / 2;
@@ -112,16 +112,16 @@ final class StandbyWait {
         var named =
                 membership.members().stream()
                         .filter(member -> !member.id().equals(leader))
-                        .filter(member -> copies.priorities().applyAsInt(member.id().name()) > 0)
+                        .filter(member -> rule.priorities().applyAsInt(member.id().name()) > 0)
                         .sorted(
-                                Comparator.comparingInt(member ->
-                                        copies.priorities().applyAsInt(member.id().name())))
+                                Comparator.comparingInt(
+                                        member -> rule.priorities().applyAsInt(member.id().name())))
                         .toList();
         // Ask all of them, to learn which ones answer.
-        var having = named.stream().filter(voter -> has(voter, index, copies.isApplied())).toList();
-        return copies.isAny()
-                ? having.size() >= copies.count()
-                : haveFirst(copies.count(), named, having);
+        var having = named.stream().filter(voter -> has(voter, index, rule.isApplied())).toList();
+        return rule.isAny()
+                ? having.size() >= rule.count()
+                : haveFirst(rule.count(), named, having);
     }
 
     private boolean haveFirst(int count, List<Member> named, List<Member> having) {
@@ -148,7 +148,7 @@ final class StandbyWait {
     /// background.
     private boolean has(Member member, long index, boolean isApplied) {
         if (member.id().equals(gateway.standing().self())) {
-            var own = own(gateway);
+            var own = localProgress(gateway);
             return (isApplied ? own.applied() : own.flushed()) >= index;
         }
         var known = watched.computeIfAbsent(member.id(), _ -> new Watched());
@@ -181,7 +181,7 @@ final class StandbyWait {
                 // A commit that still waits for a silent member asks again.
                 isMore = isAnswered && known.isBehind();
                 known.isAsked = isMore;
-                news.signalAll();
+                progressed.signalAll();
             } finally {
                 monitor.unlock();
             }

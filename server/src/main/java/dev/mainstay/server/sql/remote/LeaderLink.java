@@ -35,7 +35,7 @@ public final class LeaderLink implements AutoCloseable {
     private final Map<MemberId, LinkStream> others = new HashMap<>();
 
     /// Guarded by `this`, like the next field.
-    private Supplier<Known> known = () -> new Known(null, 0, 0, false);
+    private Supplier<NodeStatus> status = () -> new NodeStatus(null, 0, 0, false);
 
     private long renewedNanos;
 
@@ -44,7 +44,7 @@ public final class LeaderLink implements AutoCloseable {
     /// @param leader null while none is known
     /// @param revision the newest that this node has applied
     /// @param areLocksFenced whether the cluster allows `Feature.FENCED_LOCKS`
-    public record Known(
+    public record NodeStatus(
             @Nullable MemberId leader, long term, long revision, boolean areLocksFenced) {}
 
     public LeaderLink(long group, Function<Member, Channel> channels, Executor eventLoop) {
@@ -54,31 +54,32 @@ public final class LeaderLink implements AutoCloseable {
     }
 
     /// Sets the source of the node's status. Called once, before the first request.
-    public synchronized void attach(Supplier<Known> knowledge) {
-        known = knowledge;
+    public synchronized void attach(Supplier<NodeStatus> source) {
+        status = source;
     }
 
     /// Renews the lock lease, or retires the stream if its term is over. Called often; never
     /// blocks.
     public synchronized void followLeader() {
-        var present = stream;
-        if (present == null || present.isBroken()) {
+        var current = stream;
+        if (current == null || current.isBroken()) {
             return;
         }
-        var now = known.get();
-        if (now.term != present.term()) {
-            present.retire();
+        var now = status.get();
+        if (now.term != current.term()) {
+            current.retire();
         } else if (now.areLocksFenced && System.nanoTime() - renewedNanos > RENEWAL_NANOS) {
             renewedNanos = System.nanoTime();
-            present.renewLease(now.revision, false);
+            current.renewLease(now.revision, false);
         }
     }
 
     /// Creates an owner in the lock table of `leader`.
     ///
     /// @param session the owner's process id
-    public synchronized LockOwner place(Member leader, int session, Visibility visibility) {
-        return new RemoteLockOwner(to(leader), session, known.get().areLocksFenced, visibility);
+    public synchronized LockOwner newLockOwner(Member leader, int session, Visibility visibility) {
+        return new RemoteLockOwner(
+                streamToLeader(leader), session, status.get().areLocksFenced, visibility);
     }
 
     /// Returns the sessions that a session waits for; empty if `leader` does not answer.
@@ -86,8 +87,8 @@ public final class LeaderLink implements AutoCloseable {
         var found = new ArrayList<Integer>();
         try {
             var in =
-                    to(leader)
-                            .ask(
+                    streamToLeader(leader)
+                            .call(
                                     LinkProtocol.Op.BLOCKERS,
                                     out -> out.int64(session),
                                     BLOCKERS_MILLIS)
@@ -104,7 +105,7 @@ public final class LeaderLink implements AutoCloseable {
     /// Asks a member to reclaim its locks from this node, which leads in `term`. Throws
     /// [LostException] if the member does not answer in time.
     public void recover(Member member, long term, long millis) {
-        any(member).ask(LinkProtocol.Op.RECOVER, out -> out.int64(term), millis);
+        streamToMember(member).call(LinkProtocol.Op.RECOVER, out -> out.int64(term), millis);
     }
 
     /// Waits until this node has applied a revision.
@@ -115,15 +116,15 @@ public final class LeaderLink implements AutoCloseable {
 
     /// Opens a view of the newest state of `leader`, which the caller closes. Throws
     /// [LostException] if the leader does not answer.
-    public ReadView state(Member leader) {
-        return RemoteView.newest(to(leader));
+    public ReadView openView(Member leader) {
+        return RemoteView.newest(streamToLeader(leader));
     }
 
     /// Opens a snapshot that a transaction on `member` has exported, which the caller closes.
     /// Returns null if the member has none of this name, or does not answer in time.
     public @Nullable ReadView exported(Member member, String name, long millis) {
         try {
-            return RemoteView.exported(any(member), name, millis);
+            return RemoteView.exported(streamToMember(member), name, millis);
         } catch (LockOwner.LostException _) {
             return null;
         }
@@ -131,33 +132,35 @@ public final class LeaderLink implements AutoCloseable {
 
     /// Sends a sequence request to `leader`. Throws [LostException] if it no longer leads, or does
     /// not answer.
-    public byte[] count(Member leader, byte[] question) {
-        return to(leader).ask(LinkProtocol.Op.COUNT, out -> out.raw(question)).raw();
+    public byte[] callSequence(Member leader, byte[] request) {
+        return streamToLeader(leader).call(LinkProtocol.Op.SEQUENCE, out -> out.raw(request)).raw();
     }
 
     /// Asks any member for its progress, see [MemberProgress.Local#await]. Throws [LostException]
     /// if it does not answer in time.
     public MemberProgress progress(Member member, long flushed, long applied, long millis) {
         return MemberProgress.decode(
-                any(member)
-                        .ask(
-                                LinkProtocol.Op.REACH,
+                streamToMember(member)
+                        .call(
+                                LinkProtocol.Op.PROGRESS,
                                 out -> out.int64(flushed).int64(applied),
                                 millis)
                         .in());
     }
 
     /// Asks any member about its sessions. Throws [LostException] if it does not answer in time.
-    public byte[] sessions(Member member, byte[] question, long millis) {
-        return any(member).ask(LinkProtocol.Op.SESSIONS, out -> out.raw(question), millis).raw();
+    public byte[] sessions(Member member, byte[] request, long millis) {
+        return streamToMember(member)
+                .call(LinkProtocol.Op.SESSIONS, out -> out.raw(request), millis)
+                .raw();
     }
 
     /// Returns a stream to any member. It is separate from the leader's stream, which is closed
     /// when the leader changes.
-    private synchronized LinkStream any(Member member) {
-        var present = others.get(member.id());
-        if (present != null && !present.isBroken() && present.isTo(member)) {
-            return present;
+    private synchronized LinkStream streamToMember(Member member) {
+        var current = others.get(member.id());
+        if (current != null && !current.isBroken() && current.isTo(member)) {
+            return current;
         }
         var next = new LinkStream(group, member, 0, eventLoop);
         next.open(channels.apply(member));
@@ -165,18 +168,18 @@ public final class LeaderLink implements AutoCloseable {
         return next;
     }
 
-    private synchronized LinkStream to(Member leader) {
-        var now = known.get();
+    private synchronized LinkStream streamToLeader(Member leader) {
+        var now = status.get();
         if (!leader.id().equals(now.leader)) {
             // The caller's leader is out of date, and must not replace the stream to the new one.
             throw new LockOwner.LostException();
         }
-        var present = stream;
-        if (present != null && !present.isBroken()) {
-            if (present.isTo(leader) && present.term() == now.term) {
-                return present;
+        var current = stream;
+        if (current != null && !current.isBroken()) {
+            if (current.isTo(leader) && current.term() == now.term) {
+                return current;
             }
-            present.retire();
+            current.retire();
         }
         var next = new LinkStream(group, leader, now.term, eventLoop);
         next.open(channels.apply(leader));
@@ -190,8 +193,8 @@ public final class LeaderLink implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (stream != null) {
-            stream.cut();
+            stream.close();
         }
-        others.values().forEach(LinkStream::cut);
+        others.values().forEach(LinkStream::close);
     }
 }

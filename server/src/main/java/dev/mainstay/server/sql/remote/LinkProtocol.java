@@ -58,11 +58,11 @@ final class LinkProtocol {
         CANCEL('c'),
         RESUME('a'),
         RELEASE('r'),
-        COUNT('n'),
+        SEQUENCE('n'),
         /// Opens, reads or closes a view, see [RemoteNodeViews].
-        STATE('v'),
+        VIEW('v'),
         /// Asks any member for its progress.
-        REACH('p'),
+        PROGRESS('p'),
         /// Asks any member what its sessions are doing.
         SESSIONS('s'),
 
@@ -98,7 +98,7 @@ final class LinkProtocol {
         }
     }
 
-    enum Fate {
+    enum ResponseCode {
         DONE('d'),
         /// The responding node is not the leader.
         LOST('l'),
@@ -107,11 +107,11 @@ final class LinkProtocol {
 
         final char letter;
 
-        Fate(char letter) {
+        ResponseCode(char letter) {
             this.letter = letter;
         }
 
-        static Fate of(int letter) {
+        static ResponseCode of(int letter) {
             return letter == DONE.letter ? DONE : letter == LOST.letter ? LOST : FAILED;
         }
     }
@@ -146,7 +146,7 @@ final class LinkProtocol {
     }
 
     /// Encodes keys with their sets of lock modes, split into as many messages as needed.
-    static List<byte[]> pieces(Map<Key, Integer> locks) {
+    static List<byte[]> encodeLocks(Map<Key, Integer> locks) {
         var pieces = new ArrayList<byte[]>();
         var out = new ByteSink(64);
         int bytes = 0;
@@ -165,7 +165,7 @@ final class LinkProtocol {
     }
 
     /// Decodes one message of [#encodeLocks].
-    static Map<Key, Integer> locks(ByteSource in) {
+    static Map<Key, Integer> decodeLocks(ByteSource in) {
         var locks = new HashMap<Key, Integer>();
         while (in.remaining() > 0) {
             int modes = (int) in.varint();

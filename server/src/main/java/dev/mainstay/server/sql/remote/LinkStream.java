@@ -1,8 +1,8 @@
 package dev.mainstay.server.sql.remote;
 
 import dev.mainstay.consensus.Member;
-import dev.mainstay.server.sql.remote.LinkProtocol.Fate;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
+import dev.mainstay.server.sql.remote.LinkProtocol.ResponseCode;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
@@ -39,10 +39,10 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     private final Member leader;
     private final Executor eventLoop;
     private final AtomicLong numbers = new AtomicLong();
-    private final Map<Long, CompletableFuture<Answer>> open = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<Response>> open = new ConcurrentHashMap<>();
 
     /// Set before other threads see the stream.
-    private @Nullable OutgoingMessages questions;
+    private @Nullable OutgoingMessages requests;
 
     private @Nullable ClientCallStreamObserver<byte[]> call;
 
@@ -52,7 +52,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     /// See [Tenure]. Volatile: written by the event loop.
     private volatile long confirmed = -1;
 
-    record Answer(Fate fate, ByteSource in) {
+    record Response(ResponseCode code, ByteSource in) {
 
         byte[] raw() {
             return in.raw(in.remaining());
@@ -73,13 +73,13 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     void open(Channel channel) {
         ClientCalls.asyncBidiStreamingCall(
                 channel.newCall(LinkProtocol.OPEN, CallOptions.DEFAULT), this);
-        tell(Op.HELLO, out -> out.int64(group));
+        sendOneWay(Op.HELLO, out -> out.int64(group));
     }
 
     @Override
     public void beforeStart(ClientCallStreamObserver<byte[]> started) {
         call = started;
-        questions = new OutgoingMessages(started, this::isBroken, eventLoop);
+        requests = new OutgoingMessages(started, this::isBroken, eventLoop);
     }
 
     boolean isTo(Member member) {
@@ -102,7 +102,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
             confirmed = revision;
         }
         var _ =
-                begin(Op.LEASE, out -> out.int64(lease.high()).int64(lease.low()), 0)
+                callAsync(Op.LEASE, out -> out.int64(lease.high()).int64(lease.low()), 0)
                         .thenRun(() -> confirmed = revision);
     }
 
@@ -115,32 +115,32 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     }
 
     /// Sends a request that has no response.
-    void tell(Op op, Consumer<ByteSink> content) {
+    void sendOneWay(Op op, Consumer<ByteSink> content) {
         send(0, op, content);
     }
 
     private void send(long number, Op op, Consumer<ByteSink> content) {
         var message = new ByteSink(64).varint(number).int8(op.letter);
         content.accept(message);
-        if (questions != null && !isBroken) {
-            questions.add(message.toByteArray());
+        if (requests != null && !isBroken) {
+            requests.add(message.toByteArray());
         }
     }
 
     /// Sends a request, and waits for the response until the stream breaks.
-    Answer ask(Op op, Consumer<ByteSink> content) {
-        return ask(op, content, 0);
+    Response call(Op op, Consumer<ByteSink> content) {
+        return call(op, content, 0);
     }
 
     /// @param millis the timeout; 0 waits until the stream breaks
-    Answer ask(Op op, Consumer<ByteSink> content, long millis) {
-        return await(begin(op, content, millis));
+    Response call(Op op, Consumer<ByteSink> content, long millis) {
+        return await(callAsync(op, content, millis));
     }
 
     /// Sends a request without waiting. Pass the result to [#await].
-    CompletableFuture<Answer> begin(Op op, Consumer<ByteSink> content, long millis) {
+    CompletableFuture<Response> callAsync(Op op, Consumer<ByteSink> content, long millis) {
         long number = newNumber();
-        var awaited = new CompletableFuture<Answer>();
+        var awaited = new CompletableFuture<Response>();
         open.put(number, awaited);
         if (millis > 0) {
             var _ =
@@ -155,7 +155,7 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         return awaited;
     }
 
-    static Answer await(CompletableFuture<Answer> awaited) {
+    static Response await(CompletableFuture<Response> awaited) {
         try {
             return checked(awaited.get());
         } catch (InterruptedException e) {
@@ -167,8 +167,8 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         }
     }
 
-    private static Answer checked(Answer answer) {
-        return switch (answer.fate) {
+    private static Response checked(Response answer) {
+        return switch (answer.code) {
             case DONE -> answer;
             case LOST -> throw new LostException();
             case FAILED -> throw failure(answer.in);
@@ -188,21 +188,21 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
         var in = new ByteSource(message);
         var awaited = open.remove(in.varint());
         if (awaited != null) {
-            awaited.complete(new Answer(Fate.of(in.int8()), in));
+            awaited.complete(new Response(ResponseCode.of(in.int8()), in));
         }
     }
 
     @Override
     public void onError(Throwable t) {
-        broken();
+        markBroken();
     }
 
     @Override
     public void onCompleted() {
-        broken();
+        markBroken();
     }
 
-    private void broken() {
+    private void markBroken() {
         isBroken = true;
         open.values().forEach(awaited -> awaited.completeExceptionally(new LostException()));
     }
@@ -211,13 +211,14 @@ final class LinkStream implements ClientResponseObserver<byte[], byte[]> {
     /// not know of the change yet, and would revoke the lease if the stream ended at once; the
     /// locks could then not be reclaimed. Any thread.
     void retire() {
-        broken();
-        CompletableFuture.delayedExecutor(RETIREMENT_SECONDS, TimeUnit.SECONDS).execute(this::cut);
+        markBroken();
+        CompletableFuture.delayedExecutor(RETIREMENT_SECONDS, TimeUnit.SECONDS)
+                .execute(this::close);
     }
 
     /// Closes the stream at once. Any thread.
-    void cut() {
-        broken();
+    void close() {
+        markBroken();
         eventLoop.execute(() -> {
             if (call != null) {
                 call.cancel("another member leads", null);

@@ -20,7 +20,7 @@ final class ProxyLockOwner {
     private final ReentrantLock use = new ReentrantLock();
 
     /// Volatile, like the next two: a cancel comes from another thread than the requests.
-    private volatile LeaderLocks.@Nullable Owner place;
+    private volatile LeaderLocks.@Nullable Owner owner;
 
     private volatile boolean isCancelled;
     private volatile boolean isOver;
@@ -44,15 +44,15 @@ final class ProxyLockOwner {
         if (isOver) {
             throw new LostException();
         }
-        var present = place;
-        if (present == null) {
-            present = locks.openForeign(term, session);
-            place = present;
+        var current = owner;
+        if (current == null) {
+            current = locks.openForeign(term, session);
+            owner = current;
             if (isCancelled) {
-                present.cancel();
+                current.cancel();
             }
         }
-        return present;
+        return current;
     }
 
     /// Takes a lock without waiting. Returns false if it is not free, or another request is
@@ -95,47 +95,47 @@ final class ProxyLockOwner {
     }
 
     void reduce(Map<Key, Integer> kept) {
-        var present = place;
-        if (present != null) {
-            present.reduce(kept);
+        var current = owner;
+        if (current != null) {
+            current.reduce(kept);
         }
     }
 
     void detach() {
-        var present = place;
-        if (present != null) {
-            present.detach();
+        var current = owner;
+        if (current != null) {
+            current.detach();
         }
     }
 
-    void handOver(Key key, ProxyLockOwner heir) {
-        var present = place;
-        if (present != null && !present.isLost()) {
-            present.handOver(key, heir.open());
+    void handOver(Key key, ProxyLockOwner target) {
+        var current = owner;
+        if (current != null && !current.isLost()) {
+            current.handOver(key, target.open());
         }
     }
 
     void cancel() {
         isCancelled = true;
-        var present = place;
-        if (present != null) {
-            present.cancel();
+        var current = owner;
+        if (current != null) {
+            current.cancel();
         }
     }
 
     void resume() {
         isCancelled = false;
-        var present = place;
-        if (present != null) {
-            present.resume();
+        var current = owner;
+        if (current != null) {
+            current.resume();
         }
     }
 
     void release() {
         isOver = true;
-        var present = place;
-        if (present != null) {
-            present.release();
+        var current = owner;
+        if (current != null) {
+            current.release();
         }
     }
 
@@ -145,7 +145,7 @@ final class ProxyLockOwner {
         isOver = true;
         use.lock();
         try {
-            return place;
+            return owner;
         } finally {
             use.unlock();
         }

@@ -30,9 +30,9 @@ final class RemoteLockOwner implements LockOwner {
     private final boolean isLeaderNew;
 
     /// Lock requests that were sent and are not yet awaited, see [#takeSoon].
-    private final ArrayDeque<Sent> onTheirWay = new ArrayDeque<>();
+    private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
 
-    private record Sent(LockRequest request, CompletableFuture<LinkStream.Answer> answer) {}
+    private record Sent(LockRequest request, CompletableFuture<LinkStream.Response> answer) {}
 
     /// The lock being waited for. Volatile, like the next field: other threads read them.
     private volatile @Nullable LockStatus asked;
@@ -47,7 +47,7 @@ final class RemoteLockOwner implements LockOwner {
         this.visibility = visibility;
         this.number = stream.newNumber();
         if (isLeaderNew) {
-            tell(Op.OPEN, out -> out.int64(stream.term()).int64(session));
+            sendOneWay(Op.OPEN, out -> out.int64(stream.term()).int64(session));
         }
     }
 
@@ -97,7 +97,7 @@ final class RemoteLockOwner implements LockOwner {
 
     @Override
     public boolean takeSoon(LockRequest request, long timeoutNanos) {
-        onTheirWay.add(begin(request, true, timeoutNanos));
+        inFlight.add(begin(request, true, timeoutNanos));
         return true;
     }
 
@@ -108,20 +108,20 @@ final class RemoteLockOwner implements LockOwner {
             return;
         }
         long revision = 0;
-        while (!onTheirWay.isEmpty()) {
-            revision = Math.max(revision, revision(onTheirWay.remove()));
+        while (!inFlight.isEmpty()) {
+            revision = Math.max(revision, revision(inFlight.remove()));
         }
         visibility.await(revision);
     }
 
     private void giveUp() {
-        if (onTheirWay.isEmpty()) {
+        if (inFlight.isEmpty()) {
             return;
         }
         cancel();
-        while (!onTheirWay.isEmpty()) {
+        while (!inFlight.isEmpty()) {
             try {
-                revision(onTheirWay.remove());
+                revision(inFlight.remove());
             } catch (LostException | SqlException _) {
                 // The lock was not free.
             }
@@ -134,8 +134,8 @@ final class RemoteLockOwner implements LockOwner {
         if (!isLeaderNew) {
             return false;
         }
-        for (var piece : LinkProtocol.pieces(locks)) {
-            if (!ask(Op.RECLAIM, out -> LinkProtocol.write(former, out).raw(piece)).in().flag()) {
+        for (var piece : LinkProtocol.encodeLocks(locks)) {
+            if (!call(Op.RECLAIM, out -> LinkProtocol.write(former, out).raw(piece)).in().flag()) {
                 return false;
             }
         }
@@ -145,47 +145,48 @@ final class RemoteLockOwner implements LockOwner {
     @Override
     public void reduce(Map<Key, Integer> kept) {
         if (isLeaderNew) {
-            LinkProtocol.pieces(kept).forEach(piece -> confirm(Op.REDUCE, out -> out.raw(piece)));
+            LinkProtocol.encodeLocks(kept)
+                    .forEach(piece -> confirm(Op.REDUCE, out -> out.raw(piece)));
             return;
         }
         // An older leader can only move whole keys, to an owner that then ends.
-        long heir = stream.newNumber();
+        long target = stream.newNumber();
         kept.forEach((key, modes) -> {
             if (modes == 0) {
-                tell(Op.HAND_OVER, out -> out.varint(heir).raw(key.bytes()));
+                sendOneWay(Op.HAND_OVER, out -> out.varint(target).raw(key.bytes()));
             }
         });
-        stream.tell(Op.RELEASE, out -> out.varint(heir));
+        stream.sendOneWay(Op.RELEASE, out -> out.varint(target));
     }
 
     @Override
     public long guard(long id, byte[] descriptor) {
-        return ask(Op.GUARD, out -> out.int64(id).raw(descriptor)).in().int64();
+        return call(Op.GUARD, out -> out.int64(id).raw(descriptor)).in().int64();
     }
 
     @Override
     public void commitUnder(TxnId id) {
-        ask(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
+        call(Op.COMMIT_UNDER, out -> out.int64(id.high()).int64(id.low()));
     }
 
     @Override
     public void detach() {
         if (isLeaderNew) {
-            tell(Op.DETACH, _ -> {});
+            sendOneWay(Op.DETACH, _ -> {});
         }
     }
 
     @Override
     public void cancel() {
         if (!isLost) {
-            tell(Op.CANCEL, _ -> {});
+            sendOneWay(Op.CANCEL, _ -> {});
         }
     }
 
     @Override
     public void resume() {
         if (!isLost) {
-            tell(Op.RESUME, _ -> {});
+            sendOneWay(Op.RESUME, _ -> {});
         }
     }
 
@@ -196,7 +197,7 @@ final class RemoteLockOwner implements LockOwner {
         if (isAwaited) {
             confirm(Op.RELEASE, _ -> {});
         } else {
-            tell(Op.RELEASE, _ -> {});
+            sendOneWay(Op.RELEASE, _ -> {});
         }
     }
 
@@ -210,16 +211,16 @@ final class RemoteLockOwner implements LockOwner {
         return isLost || stream.isBroken();
     }
 
-    private void tell(Op op, Consumer<ByteSink> fields) {
-        stream.tell(op, out -> fields.accept(out.varint(number)));
+    private void sendOneWay(Op op, Consumer<ByteSink> fields) {
+        stream.sendOneWay(op, out -> fields.accept(out.varint(number)));
     }
 
-    private CompletableFuture<LinkStream.Answer> begin(
+    private CompletableFuture<LinkStream.Response> begin(
             Op op, Consumer<ByteSink> fields, long millis) {
-        return stream.begin(op, out -> fields.accept(out.varint(number)), millis);
+        return stream.callAsync(op, out -> fields.accept(out.varint(number)), millis);
     }
 
-    private LinkStream.Answer ask(Op op, Consumer<ByteSink> fields) {
+    private LinkStream.Response call(Op op, Consumer<ByteSink> fields) {
         return await(begin(op, fields, 0));
     }
 
@@ -232,7 +233,7 @@ final class RemoteLockOwner implements LockOwner {
         }
     }
 
-    private LinkStream.Answer await(CompletableFuture<LinkStream.Answer> answer) {
+    private LinkStream.Response await(CompletableFuture<LinkStream.Response> answer) {
         try {
             return LinkStream.await(answer);
         } catch (LostException e) {

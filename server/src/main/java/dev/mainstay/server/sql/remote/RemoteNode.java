@@ -1,7 +1,7 @@
 package dev.mainstay.server.sql.remote;
 
-import dev.mainstay.server.sql.remote.LinkProtocol.Fate;
 import dev.mainstay.server.sql.remote.LinkProtocol.Op;
+import dev.mainstay.server.sql.remote.LinkProtocol.ResponseCode;
 import dev.mainstay.server.sql.remote.RemoteSessionService.Service;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner.LostException;
@@ -26,7 +26,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
     private static final byte[] END = {};
 
     /// Stands for a response that is sent later.
-    static final byte[] NOTHING = {};
+    static final byte[] DEFERRED = {};
 
     /// A node that is silent for this many seconds loses its locks. Seconds are counted one by one,
     /// so that a pause of this process counts as one second at most.
@@ -35,7 +35,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
     private final long group;
     private final Service service;
     private final ServerCallStreamObserver<byte[]> stream;
-    private final OutgoingMessages answers;
+    private final OutgoingMessages responses;
     private final Executor eventLoop;
     private final LinkedBlockingQueue<byte[]> messages = new LinkedBlockingQueue<>();
 
@@ -54,10 +54,10 @@ final class RemoteNode implements StreamObserver<byte[]> {
         this.group = group;
         this.service = service;
         locks = new RemoteNodeLocks(service);
-        views = new RemoteNodeViews(service.states(), service.exported());
+        views = new RemoteNodeViews(service.views(), service.exported());
         this.stream = stream;
         this.eventLoop = eventLoop;
-        this.answers =
+        this.responses =
                 new OutgoingMessages(stream, () -> isOver || stream.isCancelled(), eventLoop);
         Thread.ofVirtual().name("sql-visitor").start(this::run);
     }
@@ -101,7 +101,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
             LOG.warn("another node asked for something that is not understood here", e);
             eventLoop.execute(() -> end(Status.INVALID_ARGUMENT));
         }
-        views.abandon();
+        views.closeAll();
         locks.revoke();
     }
 
@@ -128,23 +128,23 @@ final class RemoteNode implements StreamObserver<byte[]> {
                     throw new IllegalArgumentException("a node of another cluster");
                 }
             }
-            case COUNT -> {
+            case SEQUENCE -> {
                 service.commitAwaited().run();
                 var question = in.raw(in.remaining());
-                later(number, () -> service.counting().apply(question));
+                later(number, () -> service.sequences().apply(question));
             }
-            case REACH -> {
+            case PROGRESS -> {
                 long flushed = in.int64();
                 long applied = in.int64();
                 later(number, () -> service.progress().await(flushed, applied).encode());
             }
-            case STATE -> later(number, () -> views.answer(in));
+            case VIEW -> later(number, () -> views.serve(in));
             case SESSIONS -> {
                 var question = in.raw(in.remaining());
                 later(number, () -> service.sessions().apply(question));
             }
-            case LEASE -> answer(number, () -> locks.renewLease(in));
-            case BLOCKERS -> answer(number, () -> blockers((int) in.int64()));
+            case LEASE -> respond(number, () -> locks.renewLease(in));
+            case BLOCKERS -> respond(number, () -> blockers((int) in.int64()));
             case RECOVER -> {
                 long term = in.int64();
                 later(
@@ -166,7 +166,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
                     CANCEL,
                     RESUME,
                     RELEASE ->
-                    answer(number, () -> locks.serve(op, in, work -> later(number, work)));
+                    respond(number, () -> locks.serve(op, in, work -> later(number, work)));
         }
     }
 
@@ -178,21 +178,21 @@ final class RemoteNode implements StreamObserver<byte[]> {
     }
 
     private void later(long number, Supplier<byte[]> work) {
-        Thread.ofVirtual().name("sql-visit").start(() -> answer(number, work));
+        Thread.ofVirtual().name("sql-visit").start(() -> respond(number, work));
     }
 
     /// Runs a request and sends its response, unless the result is [#DEFERRED].
-    private void answer(long number, Supplier<byte[]> work) {
+    private void respond(long number, Supplier<byte[]> work) {
         try {
             var result = work.get();
             if (result.length > 0 && number != 0) {
-                answers.add(head(number, Fate.DONE).raw(result).toByteArray());
+                responses.add(head(number, ResponseCode.DONE).raw(result).toByteArray());
             }
         } catch (LostException _) {
-            answers.add(head(number, Fate.LOST).toByteArray());
+            responses.add(head(number, ResponseCode.LOST).toByteArray());
         } catch (SqlException e) {
-            answers.add(
-                    head(number, Fate.FAILED)
+            responses.add(
+                    head(number, ResponseCode.FAILED)
                             .text(e.state().name())
                             .text(String.valueOf(e.getMessage()))
                             .text(Objects.requireNonNullElse(e.fields().detail(), ""))
@@ -201,7 +201,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
         }
     }
 
-    private static ByteSink head(long number, Fate fate) {
-        return new ByteSink(32).varint(number).int8(fate.letter);
+    private static ByteSink head(long number, ResponseCode code) {
+        return new ByteSink(32).varint(number).int8(code.letter);
     }
 }

@@ -22,7 +22,7 @@ final class RemoteNodeLocks {
     private final Service service;
 
     /// By the numbers that the other node assigns.
-    private final Map<Long, ProxyLockOwner> places = new HashMap<>();
+    private final Map<Long, ProxyLockOwner> proxies = new HashMap<>();
 
     /// Null until the other node renews its lease, which an older build never does.
     private @Nullable TxnId lease;
@@ -44,49 +44,52 @@ final class RemoteNodeLocks {
     /// the order; otherwise passes the work to `later` and returns [RemoteNode#DEFERRED].
     byte[] serve(Op op, ByteSource in, Consumer<Supplier<byte[]>> later) {
         long name = in.varint();
-        var place = place(name);
+        var owner = proxy(name);
         switch (op) {
-            case OPEN -> place.describe(in.int64(), (int) in.int64());
+            case OPEN -> owner.describe(in.int64(), (int) in.int64());
             case TAKE, TAKE_EXACT -> {
-                return take(place, op == Op.TAKE_EXACT, in, later);
+                return take(owner, op == Op.TAKE_EXACT, in, later);
             }
             case GUARD -> {
                 long id = in.int64();
                 var descriptor = in.raw(in.remaining());
                 later.accept(
-                        () -> new ByteSink(8).int64(place.guard(id, descriptor)).toByteArray());
-                return RemoteNode.NOTHING;
+                        () -> new ByteSink(8).int64(owner.guard(id, descriptor)).toByteArray());
+                return RemoteNode.DEFERRED;
             }
             case RECLAIM -> {
                 return new byte[] {
-                    (byte) (place.reclaim(LinkProtocol.tenure(in), LinkProtocol.locks(in)) ? 1 : 0)
+                    (byte)
+                            (owner.reclaim(LinkProtocol.tenure(in), LinkProtocol.decodeLocks(in))
+                                    ? 1
+                                    : 0)
                 };
             }
-            case COMMIT_UNDER -> place.commitUnder(new TxnId(in.int64(), in.int64()));
-            case REDUCE -> place.reduce(LinkProtocol.locks(in));
+            case COMMIT_UNDER -> owner.commitUnder(new TxnId(in.int64(), in.int64()));
+            case REDUCE -> owner.reduce(LinkProtocol.decodeLocks(in));
             case HAND_OVER -> {
-                var heir = place(in.varint());
-                place.handOver(Key.wrap(in.raw(in.remaining())), heir);
+                var target = proxy(in.varint());
+                owner.handOver(Key.wrap(in.raw(in.remaining())), target);
             }
-            case DETACH -> place.detach();
-            case CANCEL -> place.cancel();
-            case RESUME -> place.resume();
+            case DETACH -> owner.detach();
+            case CANCEL -> owner.cancel();
+            case RESUME -> owner.resume();
             case RELEASE -> {
-                places.remove(name);
-                place.release();
+                proxies.remove(name);
+                owner.release();
             }
-            case HELLO, LEASE, COUNT, REACH, SESSIONS, STATE, BLOCKERS, RECOVER ->
+            case HELLO, LEASE, SEQUENCE, PROGRESS, SESSIONS, VIEW, BLOCKERS, RECOVER ->
                     throw new IllegalArgumentException("not about a lock owner: " + op);
         }
         return DONE;
     }
 
-    private ProxyLockOwner place(long name) {
-        return places.computeIfAbsent(name, _ -> new ProxyLockOwner(service.locks()));
+    private ProxyLockOwner proxy(long name) {
+        return proxies.computeIfAbsent(name, _ -> new ProxyLockOwner(service.locks()));
     }
 
     private byte[] take(
-            ProxyLockOwner place,
+            ProxyLockOwner owner,
             boolean isExact,
             ByteSource in,
             Consumer<Supplier<byte[]>> later) {
@@ -99,11 +102,11 @@ final class RemoteNodeLocks {
                 new LockRequest(
                         Key.wrap(in.raw(in.remaining())),
                         isExact || isTable ? mode : LinkProtocol.meantRowMode(mode));
-        if (place.takeNow(request)) {
+        if (owner.takeNow(request)) {
             return taken(true);
         }
-        later.accept(() -> taken(place.take(request, isWaiting, timeoutNanos)));
-        return RemoteNode.NOTHING;
+        later.accept(() -> taken(owner.take(request, isWaiting, timeoutNanos)));
+        return RemoteNode.DEFERRED;
     }
 
     /// Encodes the response, with a revision that contains the previous holder's writes.
@@ -116,9 +119,12 @@ final class RemoteNodeLocks {
 
     /// Revokes all locks of the other node, which is gone or silent.
     void revoke() {
-        places.values().forEach(ProxyLockOwner::cancel);
+        proxies.values().forEach(ProxyLockOwner::cancel);
         var owners =
-                places.values().stream().map(ProxyLockOwner::end).filter(Objects::nonNull).toList();
+                proxies.values().stream()
+                        .map(ProxyLockOwner::end)
+                        .filter(Objects::nonNull)
+                        .toList();
         if (!owners.isEmpty()) {
             service.locks().revoke(lease, owners);
         }

@@ -20,7 +20,7 @@ final class RemoteNodeViews {
 
     static final char IMPORT = 'i';
     static final char GET = 'g';
-    static final char WALK = 'w';
+    static final char SCAN = 'w';
     static final char CLOSE = 'c';
 
     /// The size at which a page of a scan ends.
@@ -41,7 +41,7 @@ final class RemoteNodeViews {
         this.states = states;
     }
 
-    byte[] answer(ByteSource in) {
+    byte[] serve(ByteSource in) {
         int what = in.int8();
         long name = in.varint();
         if (what == OPEN) {
@@ -128,7 +128,7 @@ final class RemoteNodeViews {
     }
 
     /// Closes all views, because the other node is gone.
-    void abandon() {
+    void closeAll() {
         isOver = true;
         open.keySet().forEach(this::close);
     }

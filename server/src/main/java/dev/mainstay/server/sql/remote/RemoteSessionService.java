@@ -30,12 +30,12 @@ public final class RemoteSessionService {
     /// @param recovery reclaims this node's locks from the leader of a term
     public record Service(
             LeaderLocks locks,
-            UnaryOperator<byte[]> counting,
+            UnaryOperator<byte[]> sequences,
             Runnable commitAwaited,
             LongSupplier revision,
             MemberProgress.Local progress,
             UnaryOperator<byte[]> sessions,
-            Supplier<ReadView> states,
+            Supplier<ReadView> views,
             Function<String, @Nullable ReadView> exported,
             LongConsumer recovery) {}
 

@@ -40,7 +40,7 @@ final class RemoteView implements ReadView {
     /// Opens the leader's newest state. Throws [LostException] if the leader does not answer.
     static RemoteView newest(LinkStream stream) {
         long name = stream.newNumber();
-        var in = stream.ask(Op.STATE, out -> out.int8(RemoteNodeViews.OPEN).varint(name)).in();
+        var in = stream.call(Op.VIEW, out -> out.int8(RemoteNodeViews.OPEN).varint(name)).in();
         return new RemoteView(stream, name, in, RemoteView::deposed);
     }
 
@@ -49,8 +49,8 @@ final class RemoteView implements ReadView {
     static RemoteView exported(LinkStream stream, String exported, long millis) {
         long name = stream.newNumber();
         var asked =
-                stream.begin(
-                        Op.STATE,
+                stream.callAsync(
+                        Op.VIEW,
                         out -> out.int8(RemoteNodeViews.IMPORT).varint(name).text(exported),
                         0);
         try {
@@ -77,8 +77,8 @@ final class RemoteView implements ReadView {
 
     private ByteSource ask(char what, Consumer<ByteSink> content) {
         try {
-            return stream.ask(
-                            Op.STATE,
+            return stream.call(
+                            Op.VIEW,
                             out -> {
                                 out.int8(what).varint(name);
                                 content.accept(out);
@@ -112,7 +112,7 @@ final class RemoteView implements ReadView {
 
     private static void close(LinkStream stream, long name) {
         if (!stream.isBroken()) {
-            stream.tell(Op.STATE, out -> out.int8(RemoteNodeViews.CLOSE).varint(name));
+            stream.sendOneWay(Op.VIEW, out -> out.int8(RemoteNodeViews.CLOSE).varint(name));
         }
     }
 
@@ -139,7 +139,7 @@ final class RemoteView implements ReadView {
         @Override
         public boolean next() {
             if (page.remaining() == 0 && !isLast) {
-                page = ask(RemoteNodeViews.WALK, this::describe);
+                page = ask(RemoteNodeViews.SCAN, this::describe);
                 isLast = page.flag();
             }
             if (page.remaining() == 0) {
@@ -181,72 +181,72 @@ final class RemoteView implements ReadView {
         }
     }
 
-    private static UnsupportedOperationException unread() {
+    private static UnsupportedOperationException unsupported() {
         return new UnsupportedOperationException("SQL does not read it");
     }
 
     @Override
     public long kvFloor() {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public long historyFloor() {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public long outcomeFloor() {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public @Nullable Version get(Key wanted) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public @Nullable Version get(Key wanted, long revision) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public void scan(KeyRange range, long revision, boolean descending, Visitor visitor) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public long count(KeyRange range, long revision) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public long growth(KeyRange range, long revision) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public Optional<LeaseState> lease(long id) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public List<LeaseState> leases() {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public List<Key> leaseKeys(long id, long bytesMax) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public byte @Nullable [] setting(String wanted) {
-        throw unread();
+        throw unsupported();
     }
 
     @Override
     public List<Setting> settings(String prefix) {
-        throw unread();
+        throw unsupported();
     }
 }

@@ -54,14 +54,14 @@ class GatewayStoreTest {
     @Test
     void aFollowerThatIsStarting_sendsThoseWhoConnectToTheNextHost() throws IOException {
         var gateway = starting(SELF, OTHER);
-        var replica = replica(gateway);
+        var store = replica(gateway);
 
-        assertThatThrownBy(replica::admit)
+        assertThatThrownBy(store::admit)
                 .isInstanceOf(SqlException.class)
                 .hasMessage("the database system is starting up");
 
         gateway.setStarting(false);
-        assertThatCode(replica::admit).doesNotThrowAnyException();
+        assertThatCode(store::admit).doesNotThrowAnyException();
     }
 
     @Test

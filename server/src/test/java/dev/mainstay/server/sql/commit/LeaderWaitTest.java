@@ -24,7 +24,7 @@ class LeaderWaitTest {
 
     private int ledFrom;
 
-    private final LeaderWait vacancy =
+    private final LeaderWait leaderWait =
             new LeaderWait(
                     this::standing,
                     () -> silentMillis,
@@ -39,21 +39,21 @@ class LeaderWaitTest {
 
     @Test
     void whoConnectsDuringAnElection_waitsForTheLeader() {
-        vacancy.look();
+        leaderWait.poll();
         ledFrom = looks + 3;
 
-        vacancy.await();
+        leaderWait.await();
 
         assertThat(looks).isEqualTo(ledFrom);
     }
 
     @Test
     void aLeaderThatIsSilent_isNone_butNobodyWaitsForLong() {
-        vacancy.look();
+        leaderWait.poll();
         silentMillis = 600;
         step = TimeUnit.MILLISECONDS.toNanos(400);
 
-        vacancy.await();
+        leaderWait.await();
 
         assertThat(looks).isEqualTo(4);
     }
@@ -62,7 +62,7 @@ class LeaderWaitTest {
     void nobodyWaits_whereNobodyHasLedForLong() {
         ledFrom = Integer.MAX_VALUE;
 
-        vacancy.await();
+        leaderWait.await();
 
         assertThat(looks).isZero();
     }

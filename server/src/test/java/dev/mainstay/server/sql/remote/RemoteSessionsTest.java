@@ -69,9 +69,9 @@ class RemoteSessionsTest {
                         leader::exported,
                         _ -> {}));
         link.attach(() ->
-                new LeaderLink.Known(
+                new LeaderLink.NodeStatus(
                         LEADER.id(), first.term(), 0, second.allows(Feature.FENCED_LOCKS)));
-        second.setWay(session -> link.place(LEADER, session, _ -> {}));
+        second.setWay(session -> link.newLockOwner(LEADER, session, _ -> {}));
     }
 
     @AfterEach
@@ -147,7 +147,7 @@ class RemoteSessionsTest {
         }
         leader.commit(writer);
 
-        try (var state = link.state(LEADER)) {
+        try (var state = link.openView(LEADER)) {
             var later = begin(leader);
             later.delete(key(50));
             leader.commit(later);
