@@ -3,6 +3,7 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.CanonicalExpressions;
+import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
@@ -53,7 +54,17 @@ record IndexExpressions(
             return new Expr.Var(entry, column.attribute(), column.type(), column.typmod(), 0, 0);
         }
         var inner = ExprTree.map(expression, child -> prepared(entry, context, child));
-        return Simplifier.simplify(context, CanonicalExpressions.at(0, inner));
+        var canonical = CanonicalExpressions.at(0, inner);
+        try {
+            return Simplifier.simplify(context, canonical);
+        } catch (SqlException e) {
+            // The constant may stand in a branch that never runs, and the query has not asked for
+            // it.
+            if (!e.state().code().startsWith("22")) {
+                throw e;
+            }
+            return canonical;
+        }
     }
 
     /// Whether a column's keys may be out of order: see [KeyVersions].

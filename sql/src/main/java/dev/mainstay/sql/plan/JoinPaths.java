@@ -265,7 +265,9 @@ final class JoinPaths {
                         + (outerRows - 1) * again * looked
                         + pairs * looked * (condition + Costs.TUPLE)
                         + penalty("enable_nestloop");
-        join(task, left, inner, false, on, needs, left.cost().startup(), total, left.order());
+        // A full join ends with its unmatched right rows, whose left columns are NULL.
+        var order = isFull ? List.<Path.Order>of() : left.order();
+        join(task, left, inner, false, on, needs, left.cost().startup(), total, order);
     }
 
     /// Conditions that do not hold already.

@@ -15,6 +15,7 @@ import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.json.JsonNode.Kind;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Makes SQL values of JSON, as a row's columns want them. One object a statement's call.
@@ -80,8 +81,8 @@ final class FromJson {
         if (declared.kind() != TypeKind.DOMAIN) {
             return plain(source, declared, typmod, place, present);
         }
-        var base = ToJsonText.baseOf(declared, call);
-        return checked(declared, plain(source, base, typmod, place, present));
+        var base = Objects.requireNonNull(call.env().catalog().type(declared.base()));
+        return checked(declared, value(source, base, declared.baseTypmod(), place, present));
     }
 
     /// The same value, if its type is no domain that refuses it.
