@@ -2,8 +2,8 @@ package dev.mainstay.sql.plan;
 
 import dev.mainstay.sql.catalog.KeyVersions;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.query.CanonicalExpressions;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
