@@ -1,6 +1,7 @@
 package dev.mainstay.jepsen.queries;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -178,8 +179,12 @@ final class Selects {
         var rest = from;
         if (!keys.isEmpty() && dice.percent(25)) {
             // PostgreSQL 15 confuses equal expressions in grouping sets, so these take columns
-            // only.
-            keys = dice.some(source.columns(), 3);
+            // only. Two columns of one type may be the same column of a subquery.
+            var seen = EnumSet.noneOf(SqlType.class);
+            keys =
+                    dice.some(source.columns(), 3).stream()
+                            .filter(key -> seen.add(key.type()))
+                            .toList();
             columns = new ArrayList<>(canonical(keys));
             columns.add(new Aggregates(dice, source).aggregate());
             columns.add(new Column("grouping(" + list(keys) + ")", SqlType.INT4));

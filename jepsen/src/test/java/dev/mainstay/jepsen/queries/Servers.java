@@ -130,7 +130,9 @@ final class Servers implements AutoCloseable {
             lines.sort(null);
         }
         // PostgreSQL reports the type modifier of an expression as its planner has simplified it.
-        boolean hasModifiers = statement.text().matches("(?s)(.*; )?select \\* from .*");
+        boolean hasModifiers =
+                statement.text().matches("(?s)(.*; )?select \\* from .*")
+                        && !statement.text().matches("(?s)create view .*(coalesce\\(|case ).*");
         var columns =
                 answer.columns().stream()
                         .map(column ->
