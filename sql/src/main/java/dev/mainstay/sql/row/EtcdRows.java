@@ -10,17 +10,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The etcd API's keys as rows: key, value, and what etcd's clients see of a key (lease, version,
-/// the revisions that created and changed it), which no statement can set.
+/// Decodes the etcd API's keys as rows. The columns are key and value, and the read-only lease,
+/// version, create revision and mod revision.
 public final class EtcdRows implements RowForm {
 
-    /// In place of a storage number.
+    /// The storage number that marks the table of etcd's keys.
     public static final int STORAGE = -1;
 
     private static final int COLUMNS = 6;
 
-    /// Behind the revision that every record begins with: that of the creation, the version, the
-    /// lease.
+    /// The size of the create revision, version and lease, which follow the revision that every
+    /// record begins with.
     private static final int HEADER = 24;
 
     @Override
@@ -35,7 +35,7 @@ public final class EtcdRows implements RowForm {
 
     @Override
     public @Nullable Object decode(byte[] key, byte[] bytes, int offset, int column) {
-        // What this transaction has written is the value alone.
+        // An uncommitted write of this transaction has no header.
         boolean isOwn = offset == 0;
         return switch (column) {
             case 0 -> text(key);
@@ -74,7 +74,7 @@ public final class EtcdRows implements RowForm {
         }
     }
 
-    /// The stored key of a row.
+    /// Writes the stored key of a row.
     public static void key(KeySink sink, Object key) {
         sink.int1(Keyspace.KV).raw(((String) key).getBytes(StandardCharsets.UTF_8));
     }

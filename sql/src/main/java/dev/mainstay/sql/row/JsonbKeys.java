@@ -3,8 +3,8 @@ package dev.mainstay.sql.row;
 import dev.mainstay.sql.type.Json;
 import java.nio.charset.StandardCharsets;
 
-/// The order of jsonb values as bytes: a byte for the kind, then a scalar's value, or a container's
-/// size and its parts.
+/// Encodes jsonb values as sortable bytes: a byte for the kind, then a scalar's value, or a
+/// container's size and its parts.
 final class JsonbKeys {
 
     private JsonbKeys() {}

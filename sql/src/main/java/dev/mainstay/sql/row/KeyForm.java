@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a value so that its bytes sort as the type's btree operators do, and equal values have
+/// Encodes a value so that the bytes sort as the type's btree operators do, and equal values have
 /// equal bytes. Part of the disk format.
 public interface KeyForm {
 
@@ -29,11 +29,11 @@ public interface KeyForm {
 
     void write(KeySink sink, Object value);
 
-    /// Returns the form of a type; 0A000 if it has no order.
+    /// Returns the encoder for a type. Throws 0A000 if the type cannot be indexed.
     ///
-    /// @param version of the index's keys. Version 0 drops the blanks before a final line break of
-    ///   a `char(n)`, sorts arrays by the first lower bound before the second length, and lacks the
-    ///   fraction of an enum label.
+    /// @param version the version of the index's key format. Version 0 drops the blanks before a
+    ///   final line break of a `char(n)`, sorts arrays by the first lower bound before the second
+    ///   length, and lacks the fraction of an enum label.
     static KeyForm of(PgType type, int version) {
         var form = find(type, version);
         if (form == null) {
@@ -136,7 +136,7 @@ public interface KeyForm {
         sink.escaped(((String) value).getBytes(StandardCharsets.UTF_8));
     }
 
-    /// The family, then the bits of the network one by one, so that a network comes before its
+    /// Writes the family, then the network's bits one by one, so that a network sorts before its
     /// subnets, then the whole address.
     private static void inet(KeySink sink, Inet inet) {
         var address = inet.address();
@@ -144,7 +144,7 @@ public interface KeyForm {
         for (int bit = 0; bit < inet.bits(); bit += 4) {
             int digits = 0;
             for (int i = bit; i < bit + 4; i++) {
-                // Two bits for each: 0 behind the network's end, else 1 or 2.
+                // Each bit takes two: 0 past the end of the network, else 1 or 2.
                 digits =
                         digits << 2
                                 | (i < inet.bits() ? 1 + (address[i / 8] >> (7 - i % 8) & 1) : 0);
@@ -154,8 +154,8 @@ public interface KeyForm {
         sink.int1(0).raw(address);
     }
 
-    /// Months count 30 days and days 24 hours, as the type's comparison has it. Two longs, since
-    /// the sum needs more than 64 bits.
+    /// Writes days and microseconds, since their sum needs more than 64 bits. A month counts 30
+    /// days and a day 24 hours, as in the type's comparison.
     private static void interval(KeySink sink, Interval interval) {
         long days = interval.months() * 30L + interval.days();
         days += Math.floorDiv(interval.micros(), MICROS_PER_DAY);
@@ -163,8 +163,8 @@ public interface KeyForm {
         sink.int8(Math.floorMod(interval.micros(), MICROS_PER_DAY));
     }
 
-    /// Elements, each behind a 1 (NULL: a 2), then a 0, then the bounds, by which equal elements
-    /// are told apart.
+    /// Writes each element behind a 1 (NULL is a 2), then a 0, then the bounds, which order arrays
+    /// with equal elements.
     private static void array(KeySink sink, PgArray array, int version) {
         var form = of(array.elementType(), version);
         for (var element : array.elements()) {
@@ -196,7 +196,7 @@ public interface KeyForm {
         }
     }
 
-    /// −0 is 0, and NaN is greater than all others.
+    /// Returns bits that sort as unsigned numbers. −0 equals 0, and NaN is greatest.
     private static int ordered(float value) {
         int bits = Float.floatToIntBits(value == 0 ? 0 : value);
         return bits < 0 ? ~bits : bits ^ Integer.MIN_VALUE;

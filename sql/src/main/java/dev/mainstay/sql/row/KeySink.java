@@ -3,7 +3,8 @@ package dev.mainstay.sql.row;
 import dev.mainstay.sql.memory.CheckedByteStream;
 import java.util.Arrays;
 
-/// A key being written. One thread; may be used again after [#truncate].
+/// A growing buffer in which a key is built. Belongs to one thread, and can be reused after
+/// [#truncate].
 public final class KeySink {
 
     private byte[] bytes = new byte[64];
@@ -34,8 +35,8 @@ public final class KeySink {
         return this;
     }
 
-    /// So that no key is the beginning of another and order is kept: 0 becomes `0 255`, the end is
-    /// `0 1`.
+    /// Appends bytes so that order is kept and no value is a prefix of another: 0 becomes `0 255`,
+    /// and the terminator is `0 1`.
     KeySink escaped(byte[] text) {
         reserve(2 * text.length + 2);
         for (byte b : text) {
@@ -49,7 +50,7 @@ public final class KeySink {
         return this;
     }
 
-    /// Turns the order of what was written from `from` on.
+    /// Inverts the bytes written since `from`, which reverses their sort order.
     public void complement(int from) {
         for (int i = from; i < length; i++) {
             bytes[i] = (byte) ~bytes[i];

@@ -3,9 +3,9 @@ package dev.mainstay.sql.row;
 import dev.mainstay.sql.type.Numeric;
 import java.math.BigDecimal;
 
-/// The order of numerics as bytes: a class (0 −∞, 1 negative, 2 zero, 3 positive, 4 ∞, 5 NaN), then
-/// the place of the first digit and the digits, two a byte; all turned round for negative numbers.
-/// Trailing zeros do not count.
+/// Encodes numerics as sortable bytes: a class (0 −∞, 1 negative, 2 zero, 3 positive, 4 ∞, 5 NaN),
+/// then the exponent and the digits, two a byte. For negative numbers exponent and digits are
+/// inverted. Trailing zeros are dropped.
 final class NumericKeys {
 
     private NumericKeys() {}

@@ -3,9 +3,10 @@ package dev.mainstay.sql.row;
 import dev.mainstay.sql.type.PgMultirange;
 import dev.mainstay.sql.type.PgRange;
 
-/// The order of ranges as bytes: the empty range first, then by the lower and by the upper bound.
+/// Encodes ranges as sortable bytes: the empty range first, then by the lower and by the upper
+/// bound.
 ///
-/// @param element the form of the bounds' values
+/// @param element the encoder for the bounds' values
 record RangeKeys(KeyForm element) implements KeyForm {
 
     @Override

@@ -4,16 +4,13 @@ import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A table's rows as bytes:
+/// Encodes a table's rows. Immutable. A row consists of:
 ///
 /// - a byte for the format, 1;
-/// - a varint: how many columns the row has. Columns that were added later have their missing
-///   value;
-/// - a bit for each of them, set for NULL, lowest first;
-/// - the columns of fixed size, each in its place also when it is NULL;
-/// - the others, unless NULL: a varint length and the bytes.
-///
-/// Immutable, any thread.
+/// - the number of columns as a varint. Columns that were added later read as their missing value;
+/// - the null bitmap, lowest bit first;
+/// - the fixed-size columns, which take their space even when NULL;
+/// - the other columns, unless NULL: a varint length and the bytes.
 public final class RowCodec implements RowForm {
 
     private static final int FORMAT = 1;
@@ -21,15 +18,15 @@ public final class RowCodec implements RowForm {
     private final ValueForm[] forms;
     private final @Nullable Object[] missing;
 
-    /// Where a fixed column begins behind the bits, and for a varying one how many such come before
-    /// it.
+    /// For a fixed-size column, its offset behind the null bitmap. For another column, the number
+    /// of variable-size columns before it.
     private final int[] places;
 
-    /// What the fixed ones of the first n columns take together.
+    /// At index n, the total width of the fixed-size columns among the first n.
     private final int[] fixed;
 
-    /// @param types by attribute number, dropped columns included
-    /// @param missing what rows have that are older than the column
+    /// @param types the columns' types in attribute order, dropped columns included
+    /// @param missing each column's value in rows that are older than the column
     public RowCodec(List<PgType> types, @Nullable Object[] missing) {
         int count = types.size();
         this.missing = missing;

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
 
-/// How values of one type lie in a row: in a place of fixed size, or as bytes of any length. Part
-/// of the disk format: a type never changes its form.
+/// Encodes the values of one type within a row, with a fixed or a variable size. Part of the disk
+/// format: a type's encoding never changes.
 abstract class ValueForm {
 
     private static final VarHandle INT2 =
@@ -24,17 +24,17 @@ abstract class ValueForm {
     private static final VarHandle INT8 =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    /// In bytes; 0 if it varies.
+    /// Returns the size in bytes, or 0 if it varies.
     abstract int width();
 
-    /// Of a fixed one.
+    /// Writes a value of a fixed-size type.
     void write(byte[] row, int at, Object value) {
         throw new AssertionError("of varying length");
     }
 
     abstract Object read(byte[] row, int from, int to);
 
-    /// Of a varying one.
+    /// Encodes a value of a variable-size type.
     byte[] bytes(Object value) {
         throw new AssertionError("of fixed length");
     }
@@ -320,8 +320,7 @@ abstract class ValueForm {
         }
     }
 
-    /// In the binary form of the wire protocol, which PostgreSQL's drivers rely on and never
-    /// changes.
+    /// Uses the wire protocol's binary format, which never changes because drivers rely on it.
     private static final class Wire extends Varying {
 
         private final PgType type;

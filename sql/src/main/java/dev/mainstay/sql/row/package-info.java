@@ -1,8 +1,8 @@
-/// Rows and index entries as they are stored: keys whose bytes sort as the values do, and rows in
-/// which any column is found without reading all others. Part of the disk format; `sql/DESIGN.md`
-/// has it.
+/// The stored encodings of rows and index keys: [KeyForm] writes keys whose bytes sort as the
+/// values do, and [RowCodec] writes rows in which a column is found without decoding the others.
+/// Part of the disk format, which `sql/DESIGN.md` describes.
 ///
-/// Keys are only written: what a row holds stands in its value.
+/// Index keys are never decoded: a row's value holds all its columns.
 @NullMarked
 package dev.mainstay.sql.row;
 

@@ -12,7 +12,8 @@ import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import org.jspecify.annotations.Nullable;
 
-/// ON CONFLICT: what to do instead of inserting a row whose key is taken.
+/// Runs the ON CONFLICT clause of an INSERT: finds the row that has the new row's key, and updates
+/// it or leaves it alone.
 final class ConflictAction {
 
     private final Plan.Conflict plan;
@@ -37,7 +38,8 @@ final class ConflictAction {
                 plan.condition() == null ? null : Evaluators.compile(plan.condition(), execution);
     }
 
-    /// The key of the row that a new one clashes with, or null. It is locked for an update.
+    /// Returns the key of the row that conflicts with `proposed`, or null. For DO UPDATE, locks
+    /// that row.
     byte @Nullable [] find(@Nullable Object[] proposed) {
         var clash = writer.findClash(proposed, plan.indexes(), lock);
         if (clash != null && !plan.isUpdate()) {
@@ -46,7 +48,7 @@ final class ConflictAction {
         return clash;
     }
 
-    /// The row was not updated, so it stays locked only as by a locking clause.
+    /// Weakens the lock of a row that was not updated to that of a locking clause.
     void leaveUnwritten(byte[] key) {
         transaction
                 .writerLocks()
@@ -54,7 +56,7 @@ final class ConflictAction {
                         key, lock == Strength.REMOVAL ? Strength.UPDATE : Strength.NO_KEY_UPDATE);
     }
 
-    /// Who reads a fixed view may not rely on a row version that came later.
+    /// Throws 40001 if the conflicting row is newer than the transaction's fixed snapshot.
     private void checkVisible(byte[] key) {
         if (transaction.isolation() != Isolation.READ_COMMITTED) {
             var row = transaction.getNewest(key);
@@ -72,9 +74,9 @@ final class ConflictAction {
         }
     }
 
-    /// The row as it is now if it was updated, else null.
+    /// Runs DO UPDATE. Returns the updated row, or null if nothing was written.
     ///
-    /// @param key of the row that is there
+    /// @param key the key of the conflicting row
     @Nullable Object @Nullable [] resolve(byte[] key, @Nullable Object[] proposed) {
         if (!plan.isUpdate()) {
             return null;
@@ -89,7 +91,8 @@ final class ConflictAction {
         }
         var row = transaction.getNewest(key);
         if (row == null) {
-            // Deleted just now: its unique entries are locked by us, so it cannot come back.
+            // The row was deleted just now. We hold the locks of its unique entries, so it cannot
+            // come back.
             throw new SqlException(
                     SqlState.T_R_SERIALIZATION_FAILURE,
                     "could not serialize access due to concurrent delete");

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What a broken constraint says: drivers read the names out of the fields, people and some
-/// libraries out of the text.
+/// Builds the errors for violated constraints of one table. Drivers read the names from the error's
+/// fields; people and some libraries read them from its text.
 final class ConstraintViolations {
 
     private static final int FIELD_LENGTH_MAX = 64;
@@ -37,7 +37,7 @@ final class ConstraintViolations {
                 .about(schema(), table.name(), column.name(), null, null);
     }
 
-    /// While the table gets another form.
+    /// Returns the error for NULLs that ALTER TABLE finds in existing rows.
     SqlException hasNulls(Relation.Column column) {
         return new SqlException(
                         SqlState.NOT_NULL_VIOLATION,
@@ -74,7 +74,7 @@ final class ConstraintViolations {
                 .about(schema(), table.name(), null, null, index.name());
     }
 
-    /// While a unique index is made.
+    /// Returns the error for a duplicate that is found while a unique index is built.
     SqlException duplicated(Relation.Index index, @Nullable Object[] values) {
         return new SqlException(
                         SqlState.UNIQUE_VIOLATION,
@@ -83,7 +83,7 @@ final class ConstraintViolations {
                 .about(schema(), table.name(), null, null, index.name());
     }
 
-    /// `(a, b)=(1, 2)`.
+    /// Formats an index key as `(a, b)=(1, 2)`.
     private String key(Relation.Index index, @Nullable Object[] values) {
         var names = new ArrayList<String>();
         var types = new ArrayList<PgType>();
@@ -98,13 +98,13 @@ final class ConstraintViolations {
         return "(%s)=(%s)".formatted(String.join(", ", names), texts(types, values, false));
     }
 
-    /// Errors show only what the session's user could read.
+    /// Returns whether the current role may read these columns. An error must not reveal others.
     private boolean mayShow(List<Integer> columns) {
         int role = execution.env().session().backend().currentRole();
         return AccessControl.mayRead(execution.catalog(), role, table, columns);
     }
 
-    /// The columns of a foreign key or what they refer to, as `Key (a)=(1)`.
+    /// Formats the referencing or referenced columns of a foreign key as `Key (a)=(1)`.
     String key(List<Integer> columns, @Nullable Object[] values) {
         if (!mayShow(columns)) {
             return "Key";

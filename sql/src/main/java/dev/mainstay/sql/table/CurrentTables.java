@@ -16,18 +16,19 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Locked tables as the transaction has them by now. A statement's catalog lacks what code within
-/// it has changed, such as where the rows of an emptied table lie. One statement's thread.
+/// Finds the current descriptors of tables that the transaction has locked. A statement's catalog
+/// lacks the changes of triggers and functions within the statement, such as the new storage number
+/// of a truncated table. Belongs to one statement's thread.
 final class CurrentTables {
 
     private final Execution execution;
 
-    /// The command that the statement's catalog is of.
+    /// The command id at which the statement's catalog was taken.
     private final int begun;
 
     private final Map<Integer, Read> read = new HashMap<>();
 
-    /// A descriptor as it was during `command`.
+    /// A descriptor as it was read during `command`.
     private record Read(int command, Row stored, Relation table) {}
 
     CurrentTables(Execution execution) {
@@ -35,7 +36,7 @@ final class CurrentTables {
         begun = execution.transaction().seenCommand();
     }
 
-    /// Null if it was dropped.
+    /// Returns the table's current descriptor, or null if the table was dropped.
     @Nullable Relation find(int oid) {
         var seen = execution.catalog().relation(oid);
         if (execution.transaction().lastCommand() == begun) {
@@ -48,14 +49,16 @@ final class CurrentTables {
         if (seen == null || now.stored.revision() == 0) {
             return now.table;
         }
-        // Others may have been faster than code that locked the table before the statement did.
+        // Concurrent DDL may have committed before a function within the statement locked the
+        // table.
         if (!storages(now.table).containsAll(storages(seen))) {
             throw changed(seen);
         }
         return seen;
     }
 
-    /// One of its constraints; null if either was dropped.
+    /// Returns the current version of a table's constraint, or null if the table or the constraint
+    /// was dropped.
     ForeignKeyChecks.@Nullable Reference find(int table, Constraint constraint) {
         var now = findWith(table, one -> own(one, constraint).isPresent());
         return now == null
@@ -72,7 +75,8 @@ final class CurrentTables {
                 != null;
     }
 
-    /// Only the newest descriptor can tell that a rule is gone: the catalog may be older than it.
+    /// Returns a descriptor that has the constraint or trigger, or null. Only the newest descriptor
+    /// proves that a rule was dropped, because the statement's catalog may be older than the rule.
     private @Nullable Relation findWith(int oid, Predicate<Relation> hasRule) {
         var now = find(oid);
         if (now != null && hasRule.test(now)) {
@@ -85,7 +89,8 @@ final class CurrentTables {
     private @Nullable Read newest(int oid) {
         int command = execution.transaction().lastCommand();
         var known = read.get(oid);
-        // A savepoint takes an own one back without any new command.
+        // An uncommitted descriptor is read again: ROLLBACK TO undoes it without starting a new
+        // command.
         if (known != null && known.command == command && known.stored.revision() != 0) {
             return known;
         }
@@ -101,7 +106,7 @@ final class CurrentTables {
         if (!(object instanceof Relation table)) {
             return null;
         }
-        // Layouts are kept for the catalog's own object.
+        // Prefer the catalog's instance, because layouts are cached by identity.
         var seen = execution.catalog().relation(oid);
         var now = new Read(command, stored, seen != null && seen.equals(table) ? seen : table);
         read.put(oid, now);
@@ -114,9 +119,11 @@ final class CurrentTables {
         return storages;
     }
 
-    /// That the statement can write by what [#find] gave, once the table is locked for that.
+    /// Checks that the statement may write with the descriptor that [#find] returned. The table
+    /// must be locked for writing.
     void checkWritable(Relation table) {
-        // Code within the statement may have written the table first, by a newer descriptor.
+        // A function within the statement may have written the table first, with a newer
+        // descriptor.
         var key = table.key().bytes();
         var newest = execution.transaction().getNewest(key);
         if (newest == null

@@ -14,7 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// DEFERRABLE keys of one table: rows may share one until the statement ends, or the transaction.
+/// Checks the DEFERRABLE unique constraints of one table. Rows may share a key until the end of the
+/// statement or, if deferred, of the transaction.
 final class DeferrableKeys {
 
     private final TableLayout layout;
@@ -29,13 +30,14 @@ final class DeferrableKeys {
         violations = new ConstraintViolations(layout, execution);
     }
 
-    /// A row has got these values.
+    /// Queues the uniqueness check for a row that was written with these values.
     void written(IndexKeys keys, @Nullable Object[] values) {
         if (keys.isKey(values)) {
             // The first writer of a key keeps it: the check of a later writer waits for this lock.
             var prefix = keys.prefix(new KeySink(), values, values.length).toByteArray();
             var _ = execution.transaction().lock(prefix, Strength.UPDATE, Transaction.Wait.NEVER);
-            // The table may be altered meanwhile: that leaves these entries as they are.
+            // The table may be altered while the check waits, since that leaves these entries as
+            // they are.
             checks.later(constraint(keys.index()), 0, () -> check(keys, values));
         }
     }
@@ -50,7 +52,8 @@ final class DeferrableKeys {
         throw new AssertionError("no constraint has the index " + index.name());
     }
 
-    /// Who checks the same key at the same time is waited for, and so is who may give it up.
+    /// Throws 23505 if two rows have the key. First waits for concurrent checks of the same key,
+    /// and for transactions that may free it.
     private void check(IndexKeys keys, @Nullable Object[] values) {
         var transaction = execution.transaction();
         var from = keys.prefix(new KeySink(), values, values.length).toByteArray();
@@ -66,7 +69,7 @@ final class DeferrableKeys {
         }
     }
 
-    /// The first two rows that have the key now.
+    /// Returns the keys of the first two rows that have the index key now.
     private List<Key> rows(byte[] from) {
         var found = new ArrayList<Key>();
         try (var entries = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
@@ -83,7 +86,7 @@ final class DeferrableKeys {
         return found;
     }
 
-    /// Whether a row has the key now; while an index is made.
+    /// Returns whether a row already has the key. Used while an index is built.
     static boolean isTaken(Transaction transaction, IndexKeys keys, @Nullable Object[] values) {
         if (!keys.isKey(values)) {
             return false;
@@ -94,7 +97,7 @@ final class DeferrableKeys {
         }
     }
 
-    /// They can't decide what ON CONFLICT does.
+    /// Returns the error for a deferrable constraint that ON CONFLICT would use as an arbiter.
     SqlException noArbiter(Relation.Index index) {
         return new SqlException(
                         SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,

@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The order of the etcd API's keys: the keys themselves.
+/// The primary key of the table that shows the etcd API's keys: the stored key is the etcd key
+/// itself.
 final class EtcdKeys extends IndexKeys {
 
     EtcdKeys(Relation.Index index, IntFunction<PgType> typeOf) {
@@ -37,7 +38,7 @@ final class EtcdKeys extends IndexKeys {
     @Override
     void anyValue(KeySink sink) {}
 
-    /// A longer key may begin with this one.
+    /// Excludes longer keys that begin with `bound`, since etcd keys have no terminator.
     @Override
     byte[] behind(byte[] bound) {
         return Arrays.copyOf(bound, bound.length + 1);

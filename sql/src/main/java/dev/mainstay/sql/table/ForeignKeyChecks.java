@@ -20,9 +20,12 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement owes to foreign keys: each written row is remembered, and looked at when the
-/// statement has written all of them, or at the end of the transaction where the constraint is
-/// deferred. One statement's thread.
+/// The foreign key checks, referential actions and AFTER triggers that one statement has queued;
+/// PostgreSQL's counterpart is the after-trigger queue in `trigger.c`. They run when the statement
+/// has written all its rows or, if deferred, at commit.
+///
+/// The *parent* is the referenced table or row, the *child* the referencing one. Belongs to one
+/// statement's thread.
 final class ForeignKeyChecks {
 
     private final Execution execution;
@@ -40,10 +43,10 @@ final class ForeignKeyChecks {
     private final CurrentTables present;
     private boolean isWriting;
 
-    /// The keys that a table has, and those that refer to it.
+    /// A table's own foreign keys, and the foreign keys that refer to the table.
     private record Involved(List<Constraint> own, List<Reference> references) {}
 
-    /// A foreign key of `child` that refers to another table.
+    /// A foreign key together with the referencing table.
     record Reference(Relation child, Constraint constraint) {}
 
     ForeignKeyChecks(Execution execution, TableLayouts layouts, RowNumbers numbers) {
@@ -60,7 +63,8 @@ final class ForeignKeyChecks {
         return layouts.of(table, execution::type);
     }
 
-    /// For tables that the statement does not name: they stay as they are until no key is due.
+    /// Returns the writer for a table that a referential action changes. DDL on that table is
+    /// refused until all queued checks have run.
     TableWriter writer(Relation table) {
         return writers.computeIfAbsent(table.oid(), _ -> newWriter(table));
     }
@@ -72,7 +76,7 @@ final class ForeignKeyChecks {
         return new TableWriter(layout(table), rules, execution, numbers, this);
     }
 
-    /// Of a table that is about to be written: 40001 if DDL was faster.
+    /// Locks a table that is about to be written. Throws 40001 if concurrent DDL has changed it.
     void beginWriting(Relation table) {
         beginWriting(this, table);
     }
@@ -92,7 +96,8 @@ final class ForeignKeyChecks {
         }
     }
 
-    /// The same of one in which parents or children will be looked for.
+    /// Locks a table in which parents or children will be looked up. Throws 40001 if concurrent DDL
+    /// has changed it.
     private void keep(int table) {
         if (!keep(execution.transaction(), table)) {
             throw CurrentTables.changed(
@@ -100,7 +105,7 @@ final class ForeignKeyChecks {
         }
     }
 
-    /// False if DDL was faster.
+    /// Takes the table's ROW SHARE lock. Returns false if concurrent DDL has changed the table.
     static boolean keep(Transaction transaction, int table) {
         return transaction
                 .tables()
@@ -183,7 +188,9 @@ final class ForeignKeyChecks {
         }
     }
 
-    /// @param now the key's new values, null if the row was deleted
+    /// Queues the check or action for a referenced key that was updated or deleted.
+    ///
+    /// @param now the key's new values, or null if the row was deleted
     private void gone(
             TableLayout parent,
             Reference reference,
@@ -207,7 +214,7 @@ final class ForeignKeyChecks {
         } else {
             due.add(ifStill(reference, still -> follow(parent, still, key, now, action)));
             if (action == ForeignKeyAction.SET_DEFAULT) {
-                // A child whose default was the key as well still refers to it.
+                // A child whose default equals the removed key still refers to that key.
                 due.add(refusal(parent, reference, key, true));
             }
         }
@@ -218,7 +225,8 @@ final class ForeignKeyChecks {
         return ifStill(reference, still -> children.refuse(parent, still, key, isLenient));
     }
 
-    /// The transaction may change the other table until this runs, or drop the key.
+    /// Wraps an action so that it sees the current child table, and is skipped if the foreign key
+    /// has been dropped by then.
     private Runnable ifStill(Reference reference, Consumer<Reference> action) {
         return () -> {
             var still = present.find(reference.child.oid(), reference.constraint);
@@ -238,9 +246,9 @@ final class ForeignKeyChecks {
         children.follow(parent, reference, key, now, action);
     }
 
-    /// Whether `child` has a row with these values now.
+    /// Returns whether `child` has a row with these values now.
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
-        // It may have lost an index.
+        // The table may have lost an index meanwhile.
         var now = Objects.requireNonNull(present.find(child.oid()));
         return !children.find(
                         new Reference(now, constraint), values, Transaction.Strength.KEY_SHARE)
@@ -255,9 +263,10 @@ final class ForeignKeyChecks {
         return foreign;
     }
 
-    /// At the end of the statement, or of the transaction if the constraint is deferred.
+    /// Queues a check for the end of the statement, or for the commit if the constraint is
+    /// deferred.
     ///
-    /// @param table that must not be altered while the check waits; 0 for none
+    /// @param table the table that must not be altered while the check waits; 0 for none
     void later(Constraint constraint, int table, Runnable check) {
         boolean isDeferred =
                 constraint.isDeferrable()
@@ -277,7 +286,8 @@ final class ForeignKeyChecks {
         }
     }
 
-    /// Does what is due now; following a key may write more rows, which may owe more.
+    /// Runs the queued checks and actions, then the AFTER triggers. A referential action may write
+    /// rows and so queue more.
     void settle() {
         var transaction = execution.transaction();
         runAll(due);
@@ -299,7 +309,7 @@ final class ForeignKeyChecks {
         }
     }
 
-    /// Null for a table without triggers: it pays nothing.
+    /// Returns the table's triggers, or null if it has none.
     @Nullable TableTriggers triggers(TableLayout layout) {
         var table = layout.table();
         return table.triggers().isEmpty()
@@ -311,13 +321,13 @@ final class ForeignKeyChecks {
                         armed.computeIfAbsent(table.oid(), _ -> new TableTriggers.Whole()));
     }
 
-    /// A trigger that waits shall not run.
+    /// Removes a trigger call from the queue.
     void cancel(Runnable call) {
         triggers.removeLastOccurrence(call);
     }
 
-    /// Runs a trigger when the statement has written all and its keys are found right, or before
-    /// the commit if it is deferred.
+    /// Queues an AFTER trigger. It runs behind the statement's foreign key checks, or before the
+    /// commit if it is deferred.
     void afterwards(Relation table, Relation.Trigger trigger, Runnable call) {
         boolean isDeferred =
                 trigger.isDeferrable()
@@ -335,7 +345,7 @@ final class ForeignKeyChecks {
                     };
             execution.transaction().deferred().add(trigger.oid(), table.oid(), unlessDropped);
         } else {
-            // Its table stays as it is until then, also one that the statement does not name.
+            // The table must not be altered until then, even if the statement does not name it.
             execution.transaction().tables().beginWriting(this, table.oid());
             triggers.add(call);
         }

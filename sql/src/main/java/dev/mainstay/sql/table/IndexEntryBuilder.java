@@ -7,8 +7,8 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.KeySink;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the values of one index out of rows: columns, expressions, and whether the row is in a
-/// partial one at all. One statement's thread.
+/// Computes the values of one index from a row, and whether a partial index contains the row.
+/// Belongs to one statement's thread.
 final class IndexEntryBuilder {
 
     private final IndexKeys keys;
@@ -55,7 +55,7 @@ final class IndexEntryBuilder {
         return values;
     }
 
-    /// The key that only one row may have.
+    /// Returns the stored key of a unique entry with these values.
     byte[] uniqueKey(KeySink sink, @Nullable Object[] values) {
         sink.truncate(0);
         return keys.prefix(sink, values, values.length).toByteArray();

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the keys of one index. An entry's key has the storage number and, for each column, 1 and
-/// the value, or one byte for NULL: 0 where NULLs come first, else 2. An entry that need not be
-/// unique, or has a NULL, goes on with the row's own key, so that it differs from all others.
+/// Encodes the entries of one index. Part of the disk format.
 ///
-/// An entry's value says where its row is: 1 and the row's key without its storage number, or 0
-/// and, in four bytes, how many of the last bytes of the entry's key they are.
+/// An entry's key has the storage number and, for each column, the byte 1 and the value. NULL is a
+/// single byte: 0 for NULLS FIRST, else 2. An entry that need not be unique, or has a NULL, ends
+/// with the row's key, so that it differs from all others.
+///
+/// An entry's value locates the row: either 1 and the row's key without its storage number, or 0
+/// and the length (four bytes) of the row's key at the end of the entry's key.
 public class IndexKeys {
 
     private static final int IN_KEY = 0;
@@ -42,8 +44,8 @@ public class IndexKeys {
         return index;
     }
 
-    /// The beginning of all keys whose first columns have these values; with all columns, the key
-    /// of a unique entry.
+    /// Writes the prefix of all keys whose first `count` columns have these values. With all
+    /// columns, the prefix is the key of a unique entry.
     public KeySink prefix(KeySink sink, @Nullable Object[] values, int count) {
         sink.int1(Keyspace.TABLE).int4(storage);
         for (int i = 0; i < count; i++) {
@@ -67,22 +69,24 @@ public class IndexKeys {
         }
     }
 
-    /// Writes what all values of the next column have in common, and NULL has not.
+    /// Writes the prefix that all non-null values of the next column share.
     void anyValue(KeySink sink) {
         sink.int1(1);
     }
 
-    /// The end of the entries whose last bound value is that of `bound`.
+    /// Returns the exclusive end of the entries that have the column values encoded in `bound`.
     byte[] behind(byte[] bound) {
         return after(bound);
     }
 
-    /// Whether two rows with these values may never both exist.
+    /// Returns whether two rows with these values may never exist together, not even within a
+    /// statement.
     boolean isUnique(@Nullable Object[] values) {
         return !index.isDeferrable() && isKey(values);
     }
 
-    /// Whether two rows with these values break a constraint, at once or when it is checked.
+    /// Returns whether two rows with these values violate a unique constraint, be it immediate or
+    /// deferrable.
     boolean isKey(@Nullable Object[] values) {
         if (!index.isUnique()) {
             return false;
@@ -97,7 +101,7 @@ public class IndexKeys {
         return true;
     }
 
-    /// The key and value of the entry for the row with key `rowKey`.
+    /// Returns the entry for the row with key `rowKey`.
     Entry entry(@Nullable Object[] values, byte[] rowKey) {
         var suffix = TableLayout.suffix(rowKey);
         var sink = prefix(new KeySink(), values, values.length);
@@ -112,7 +116,9 @@ public class IndexKeys {
     /// An index entry. `isUnique`: no other row may have this key.
     record Entry(byte[] key, byte[] value, boolean isUnique) {}
 
-    /// The key of the row that an entry leads to, in table storage `rows`.
+    /// Returns the key of the row that an entry points to.
+    ///
+    /// @param rows the table's storage number
     static byte[] rowKey(int rows, byte[] key, byte[] value, int offset) {
         var sink = TableLayout.begin(new KeySink(), rows);
         if (value[offset] == IN_VALUE) {
@@ -127,7 +133,7 @@ public class IndexKeys {
         return sink.toByteArray();
     }
 
-    /// The end of all keys that begin with `prefix`.
+    /// Returns the exclusive end of all keys that begin with `prefix`.
     static byte[] after(byte[] prefix) {
         var end = prefix.clone();
         int last = end.length - 1;

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Rows by an index: one by its whole key, or those in a range of entries. Where the key of a row
-/// is known, it is read without a cursor.
+/// Reads rows through an index: a single row by its whole unique key, which needs no cursor, or the
+/// rows of a range of entries. PostgreSQL's counterpart is `nodeIndexscan.c`.
 final class IndexScan implements Rows {
 
     private final Plan.IndexScan plan;
@@ -37,12 +37,13 @@ final class IndexScan implements Rows {
     private final @Nullable Evaluator to;
     private final @Nullable Object[] values;
 
-    /// What is still to be looked for with `anyOf`, in the index's order.
+    /// The elements of the `anyOf` array that remain to be looked up, in index order.
     private @Nullable Iterator<@Nullable Object> elements;
 
     private final boolean isOutdated;
 
-    /// Whether outdated keys cannot find the sought values, so that the filter gets every row.
+    /// True if the index's outdated key format cannot find the sought values, so that the filter
+    /// gets every row.
     private boolean readsAll;
 
     private boolean hasBegun;
@@ -96,7 +97,7 @@ final class IndexScan implements Rows {
         }
     }
 
-    /// To the next values to look for.
+    /// Moves to the next values to look up. Returns false if there are none.
     private boolean advance() {
         if (!hasBegun) {
             hasBegun = true;
@@ -124,7 +125,7 @@ final class IndexScan implements Rows {
         return true;
     }
 
-    /// Each once, without NULLs.
+    /// Returns the array's distinct non-null elements, in the order of the scan.
     private Iterator<@Nullable Object> elements(@Nullable Object array) {
         if (array == null) {
             return List.<@Nullable Object>of().iterator();
@@ -187,7 +188,8 @@ final class IndexScan implements Rows {
         return null;
     }
 
-    /// A cursor over the entries with these values and bounds; null if there can be none.
+    /// Opens a cursor over the entries with the current values and bounds. Returns null if no entry
+    /// can match.
     private @Nullable KeyCursor open() {
         var prefix = keys.prefix(new KeySink(), values, values.length).toByteArray();
         if (from == null && to == null) {
@@ -203,7 +205,7 @@ final class IndexScan implements Rows {
         var last = isTurned ? plan.from() : plan.to();
         var begin = bound(prefix, isTurned ? high : low);
         var end = bound(prefix, isTurned ? low : high);
-        // Entries with a value have a 1 before it: a bound that is open leaves NULLs out.
+        // A non-null value begins with the byte 1, so a missing bound still excludes NULLs.
         return scan(
                 first == null || first.isInclusive() ? begin : keys.behind(begin),
                 last == null ? IndexKeys.after(end) : last.isInclusive() ? keys.behind(end) : end);

@@ -16,8 +16,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What `=` says where the two sides of a foreign key have different types: `int` refers to
-/// `bigint`, `timestamp` to `date`. One statement's thread.
+/// Converts key values between the two sides of a foreign key whose types differ, as when `int`
+/// refers to `bigint` or `timestamp` to `date`. Belongs to one statement's thread.
 final class KeyConversion {
 
     private final Execution execution;
@@ -27,7 +27,8 @@ final class KeyConversion {
         this.execution = execution;
     }
 
-    /// The value of the parent's type that equals the child's, or null if there is none.
+    /// Returns the value of the parent's type that equals the child's value, or null if there is
+    /// none.
     @Nullable Object toParent(@Nullable Object value, PgType child, PgType parent) {
         int from = base(child);
         int to = base(parent);
@@ -40,13 +41,13 @@ final class KeyConversion {
                 : common(value, child, parent);
     }
 
-    /// The value of the child's type that equals the parent's, or null if there is none. Others may
-    /// equal it too, unless the types are [#areOneToOne].
+    /// Returns a value of the child's type that equals the parent's value, or null if there is
+    /// none. It is the only such value if the types [#areOneToOne].
     @Nullable Object toChild(@Nullable Object value, PgType parent, PgType child) {
         return value == null || base(parent) == base(child) ? value : common(value, parent, child);
     }
 
-    /// Null for a value that only one of the types has.
+    /// Converts a value without loss. Returns null if the target type cannot represent it.
     private @Nullable Object common(Object value, PgType from, PgType to) {
         try {
             var there = cast(value, base(from), base(to));
@@ -54,7 +55,7 @@ final class KeyConversion {
             return from.codec().isEqual(back, value) ? there : null;
         } catch (SqlException e) {
             if (e.state().code().startsWith("22") || e.state() == SqlState.FEATURE_NOT_SUPPORTED) {
-                // Too large, or NaN for an integer.
+                // The value is out of range, or NaN for an integer.
                 return null;
             }
             throw e;
@@ -73,7 +74,8 @@ final class KeyConversion {
         return cast.value(new @Nullable Object[] {value}, Evaluator.NO_ROW);
     }
 
-    /// Whether no two different values of the child equal the same one of the parent.
+    /// Returns whether at most one value of the child's type equals each value of the parent's
+    /// type.
     boolean areOneToOne(PgType child, PgType parent) {
         int from = base(child);
         int to = base(parent);

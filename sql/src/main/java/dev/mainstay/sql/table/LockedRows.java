@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SELECT … FOR UPDATE and its like.
+/// Runs the locking clauses of SELECT, such as FOR UPDATE. PostgreSQL's counterpart is
+/// `nodeLockRows.c`.
 final class LockedRows implements Rows {
 
     private final Rows input;
@@ -54,8 +55,8 @@ final class LockedRows implements Rows {
         }
     }
 
-    /// Locks the row of every table, and then checks the newest versions together. Null if the
-    /// statement goes on without this row.
+    /// Locks the row of every table, and then rechecks the newest versions together. Returns null
+    /// if the statement skips this row.
     private @Nullable Object @Nullable [] lock(@Nullable Object[] read) {
         boolean isChanged = false;
         for (int i = 0; i < locks.size(); i++) {

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// MERGE: for each row of the source the first fitting WHEN. Gives an empty row for each row that
-/// was written.
+/// Runs MERGE: applies the first matching WHEN clause to each source row. Returns an empty row for
+/// each row written, so that the caller can count them.
 final class MergedRows implements Rows {
 
     private static final @Nullable Object[] EMPTY = {};
@@ -93,8 +93,8 @@ final class MergedRows implements Rows {
         return null;
     }
 
-    /// Whether something was written. As in PostgreSQL, the version that was read chooses the WHEN
-    /// clause, and the row is locked only if that clause writes.
+    /// Merges one source row and returns whether it wrote a row. As in PostgreSQL, the version that
+    /// was read chooses the WHEN clause, and the row is locked only if that clause writes.
     private boolean merge(@Nullable Object[] read) {
         boolean isMatched = read[plan.keyColumn()] != null;
         var step = choose(isMatched, read);
@@ -115,10 +115,10 @@ final class MergedRows implements Rows {
         return isWritten;
     }
 
-    /// Chooses again after a concurrent change. A partner that is gone, or that no longer matches,
-    /// leaves the source's row unmatched.
+    /// Chooses the WHEN clause again after a concurrent change. If the target row is gone or no
+    /// longer matches, the source row counts as not matched.
     ///
-    /// @param newest the join's row for the partner's newest version, if it has one
+    /// @param newest the join's row for the newest version of the target row, or null
     private boolean mergeAgain(@Nullable Object @Nullable [] newest, @Nullable Object[] read) {
         boolean isMatched = newest != null && newest[plan.keyColumn()] != null;
         @Nullable Object[] row = newest != null ? newest : read;
@@ -126,7 +126,7 @@ final class MergedRows implements Rows {
         return step != null && write(step, row);
     }
 
-    /// The first WHEN clause that applies; null if there is none, or if it says DO NOTHING.
+    /// Returns the first WHEN clause that applies, or null if there is none or it says DO NOTHING.
     private @Nullable Step choose(boolean isMatched, @Nullable Object[] row) {
         for (var step : steps) {
             if (step.plan.isMatched() == isMatched

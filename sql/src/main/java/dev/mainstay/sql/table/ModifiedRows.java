@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// INSERT, UPDATE or DELETE: writes a row for each one of its input, and gives what RETURNING asks
-/// for, or an empty row, so that rows can be counted. Foreign keys are settled behind the last row.
+/// Runs INSERT, UPDATE or DELETE; PostgreSQL's counterpart is `nodeModifyTable.c`. Writes a row for
+/// each input row, and returns the RETURNING list or an empty row, so that the caller can count.
+/// Foreign keys are checked after the last row.
 final class ModifiedRows implements Rows {
 
     private final Plan.Modify plan;
@@ -33,7 +34,7 @@ final class ModifiedRows implements Rows {
     private final @Nullable ConflictAction conflict;
     private final @Nullable TableTriggers triggers;
 
-    /// Made when a row has changed for the first time.
+    /// Created at the first concurrent update.
     private @Nullable RecheckRun recheck;
 
     private boolean hasBegun;
@@ -111,7 +112,7 @@ final class ModifiedRows implements Rows {
         return row == null ? null : row.clone();
     }
 
-    /// What RETURNING gives; null if nothing was written.
+    /// Evaluates the RETURNING list. Returns null if nothing was written.
     private @Nullable Object @Nullable [] returned(
             @Nullable Object @Nullable [] written, @Nullable Object[] row) {
         if (written == null) {
@@ -124,7 +125,7 @@ final class ModifiedRows implements Rows {
         return output;
     }
 
-    /// Null if nothing was written.
+    /// Returns the inserted or updated row, or null if nothing was written.
     private @Nullable Object @Nullable [] insert(@Nullable Object[] row) {
         if (!writer.prepare(TriggerEvent.INSERT, null, row)) {
             return null;
@@ -144,7 +145,8 @@ final class ModifiedRows implements Rows {
         return row;
     }
 
-    /// Updates or deletes the newest version of a row, and gives what RETURNING asks for.
+    /// Updates or deletes the newest version of a row. Returns the RETURNING list, or null if
+    /// nothing was written.
     private @Nullable Object @Nullable [] change(@Nullable Object[] read) {
         @Nullable Object @Nullable [] output = change(read, lock.find(read, strength));
         if (output == null) {
@@ -193,8 +195,8 @@ final class ModifiedRows implements Rows {
         return recheck;
     }
 
-    /// A row that the join found twice is changed once, by the first match. 27000 if a trigger or a
-    /// function has changed the row instead.
+    /// Throws 27000 if a trigger or a function has changed the row. A row that the join merely
+    /// found twice is no error: the first match changes it.
     private void checkOwn(byte[] key) {
         if (triggers != null) {
             triggers.checkOwn(key);

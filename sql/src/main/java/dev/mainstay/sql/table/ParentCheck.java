@@ -16,8 +16,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Looks for the row that a foreign key refers to, and keeps it from being deleted until the
-/// transaction ends.
+/// Checks that the row a foreign key refers to exists, and locks it against deletion until the
+/// transaction ends. PostgreSQL's counterpart is `RI_FKey_check`.
 final class ParentCheck {
 
     private static final int KNOWN_MAX = 100_000;
@@ -26,10 +26,10 @@ final class ParentCheck {
     private final ForeignKeyChecks keys;
     private final boolean usesSnapshot;
 
-    /// Parents that this statement has found.
+    /// The keys of the parents that this statement has already found.
     private Set<Key> known = new HashSet<>();
 
-    /// Whether the row that is checked may have changed since.
+    /// True if the child row may have changed since its check was queued.
     private boolean isChangeable;
 
     /// @param usesSnapshot whether a parent must be visible in the transaction's snapshot. As in
@@ -40,19 +40,20 @@ final class ParentCheck {
         this.keys = keys;
     }
 
-    /// For checks after the statement: parents may have gone since, also with a savepoint, and so
-    /// may the rows that need them.
+    /// Prepares for a deferred check. Parents and children may have been deleted or rolled back
+    /// since the statement.
     void forget() {
         known = new HashSet<>();
         isChangeable = true;
     }
 
-    /// Rows that are yet to be checked follow other keys.
+    /// Notes that a referential action may change children whose checks are still queued.
     void expectChanges() {
         isChangeable = true;
     }
 
-    /// False if a NULL says that there is no parent.
+    /// Returns whether these values need a parent, which they do not if one is NULL. Enforces MATCH
+    /// FULL.
     boolean isNeeded(Constraint constraint, TableLayout child, @Nullable Object[] values) {
         int nulls = 0;
         for (var value : values) {
@@ -92,8 +93,8 @@ final class ParentCheck {
         }
     }
 
-    /// The row's lock comes first, so that whoever deletes it is waited for. By then the key may be
-    /// another row's.
+    /// Returns whether a parent has this index entry, and locks that parent. Taking the lock waits
+    /// for a concurrent delete, after which another row may have the key.
     private boolean exists(TableLayout parent, IndexKeys index, byte[] entry) {
         var transaction = execution.transaction();
         if (transaction.getNewest(entry) == null) {
@@ -128,8 +129,8 @@ final class ParentCheck {
         }
     }
 
-    /// The child's values in the order and with the types of the parent's index; null if no parent
-    /// can have them.
+    /// Returns the child's values in the order and with the types of the parent's index, or null if
+    /// no parent can have them.
     private @Nullable Object @Nullable [] inOrder(
             Constraint constraint,
             Relation.Foreign foreign,

@@ -6,8 +6,8 @@ import dev.mainstay.sql.txn.Transaction.Strength;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that UPDATE and DELETE change. Where each lock takes a message to another node, some
-/// are read ahead, so that their locks are waited for together.
+/// The input of UPDATE and DELETE. When each lock costs a message to another node, it reads rows
+/// ahead and waits for their locks together.
 final class PrefetchedRows {
 
     private static final int COUNT = 200;
@@ -18,7 +18,7 @@ final class PrefetchedRows {
     private final Transaction transaction;
     private final ArrayDeque<@Nullable Object[]> rows = new ArrayDeque<>();
 
-    /// @param keyColumn where rows have their keys
+    /// @param keyColumn the position of the stored key in an input row
     PrefetchedRows(Rows input, int keyColumn, Strength strength, Transaction transaction) {
         this.input = input;
         this.keyColumn = keyColumn;
@@ -26,7 +26,7 @@ final class PrefetchedRows {
         this.transaction = transaction;
     }
 
-    /// A row of the caller's own, or null behind the last one.
+    /// Returns the next row, which the caller may keep and change, or null at the end.
     @Nullable Object @Nullable [] next() {
         if (rows.isEmpty()) {
             read();

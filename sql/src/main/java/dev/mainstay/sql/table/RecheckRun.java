@@ -11,8 +11,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [Recheck] for one step of one statement. It compiles nothing until a row has changed, so
-/// a statement that meets no concurrent update does not pay for it.
+/// Runs a [Recheck] for one plan step, like PostgreSQL's `EvalPlanQual`. It compiles nothing until
+/// a row has changed, so a statement that meets no concurrent update does not pay for it.
 final class RecheckRun {
 
     private final Recheck plan;
@@ -20,15 +20,15 @@ final class RecheckRun {
     private final Execution execution;
     private final IdentityHashMap<Expr, Evaluator> compiled = new IdentityHashMap<>(0);
 
-    /// @param locks those of the step, in the order of the plan's tables
+    /// @param locks the step's row locks, in the order of the plan's tables
     RecheckRun(Recheck plan, List<RowLock> locks, Execution execution) {
         this.plan = plan;
         this.locks = locks;
         this.execution = execution;
     }
 
-    /// The row that the plan gives for the versions that are locked now, or null if it gives none.
-    /// The row that was read stays as it is.
+    /// Returns the row that the plan produces from the locked versions, or null if they no longer
+    /// qualify. Does not change `read`.
     @Nullable Object @Nullable [] run(@Nullable Object[] read) {
         @Nullable Object[] row = Arrays.copyOf(read, plan.width());
         for (int i = 0; i < locks.size(); i++) {

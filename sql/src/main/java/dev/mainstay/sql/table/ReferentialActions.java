@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// What happens to rows that refer to a key which is no longer there: they forbid it, or follow.
+/// Handles the children of a key that was updated or deleted: NO ACTION, RESTRICT, CASCADE, SET
+/// NULL and SET DEFAULT. PostgreSQL's counterpart is `ri_triggers.c`.
 final class ReferentialActions {
 
     private final Execution execution;
@@ -35,7 +36,10 @@ final class ReferentialActions {
         this.keys = keys;
     }
 
-    /// @param isLenient whether it is enough that the parent has the key again by now
+    /// Throws 23503 if a child still refers to the key.
+    ///
+    /// @param isLenient whether the check passes if another parent has the key by now, as for NO
+    ///   ACTION
     void refuse(
             TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
         if (isLenient && isThere(parent, reference, key)) {
@@ -80,9 +84,9 @@ final class ReferentialActions {
         return execution.transaction().getNewest(entry) != null;
     }
 
-    /// CASCADE (c), SET NULL (n), SET DEFAULT (d), as the owner of the child.
+    /// Runs CASCADE, SET NULL or SET DEFAULT as the owner of the child table.
     ///
-    /// @param now the key's new values, null if its row was deleted
+    /// @param now the key's new values, or null if its row was deleted
     void follow(
             TableLayout parent,
             Reference reference,
@@ -145,7 +149,8 @@ final class ReferentialActions {
         }
     }
 
-    /// The statement may have written the row before it was found, but no trigger since.
+    /// Fires the child's BEFORE triggers. The statement may have written the row before it was
+    /// found, but a trigger must not have changed it since.
     private boolean prepare(
             TableWriter writer,
             TriggerEvent event,
@@ -161,7 +166,7 @@ final class ReferentialActions {
         return true;
     }
 
-    /// A new value of the parent, as an UPDATE would convert it for the child.
+    /// Converts a new value of the parent for the child's column, as an UPDATE would.
     private @Nullable Object assigned(
             TableLayout parent, Reference reference, int place, @Nullable Object value) {
         int from = ForeignKeyChecks.foreign(reference).columns().get(place);
@@ -194,7 +199,7 @@ final class ReferentialActions {
         return only.isEmpty() || only.contains(column);
     }
 
-    /// Those that refer to the parent's key.
+    /// Finds and locks the children of a key that is given in the parent's types.
     private List<Child> find(
             TableLayout parent, Reference reference, @Nullable Object[] key, Strength strength) {
         var layout = keys.layout(reference.child());
@@ -236,16 +241,17 @@ final class ReferentialActions {
         return true;
     }
 
-    /// Those with these values of their own.
+    /// Finds and locks the children of a key that is given in the child's types.
     List<Child> find(Reference reference, @Nullable Object[] key, Strength strength) {
         var layout = keys.layout(reference.child());
         return find(reference, key, row -> refers(layout, reference, row, key), strength);
     }
 
-    /// Children as they are now, locked. Nobody may add one until the commit, which is checked.
+    /// Finds and locks the newest versions of the children.
     ///
-    /// @param key what an index can look for; null to read all rows
-    /// @param strength KEY_SHARE asks only whether there is a child, and gives one at most
+    /// @param key the values to look up in an index, or null to scan the table
+    /// @param strength with KEY_SHARE, which only asks whether a child exists, at most one is
+    ///   returned
     private List<Child> find(
             Reference reference,
             @Nullable Object @Nullable [] key,
@@ -265,8 +271,9 @@ final class ReferentialActions {
             from = index.prefix(new KeySink(), values, values.length).toByteArray();
         }
         var transaction = execution.transaction();
-        // The commit need not rely on the range: whoever adds a child locks its parent.
-        // One that is gone when its lock comes may have moved, or others may lie behind it.
+        // The range need not join the read set, because a transaction that adds a child locks its
+        // parent. If a candidate is gone once it is locked, scan again: it may have moved, or more
+        // may follow it.
         var gone = new HashSet<Key>();
         int atMost = strength == Strength.KEY_SHARE ? 1 : Integer.MAX_VALUE;
         while (true) {
@@ -290,9 +297,9 @@ final class ReferentialActions {
         }
     }
 
-    /// The keys of the rows that are children in one state, the newest.
+    /// Returns the keys of the children in the newest state, without locking them.
     ///
-    /// @param from the beginning of their entries in `index`, or of all rows
+    /// @param from the prefix of their entries in `index`, or of all rows
     private List<byte[]> candidates(
             TableLayout layout,
             @Nullable IndexKeys index,
@@ -354,7 +361,7 @@ final class ReferentialActions {
         return true;
     }
 
-    /// A whole index whose first columns are those of the key, in any order.
+    /// Returns a valid, non-partial index that begins with the key's columns in any order, or null.
     private static @Nullable IndexKeys index(TableLayout layout, List<Integer> columns) {
         for (var index : layout.table().indexes()) {
             var parts = index.parts();

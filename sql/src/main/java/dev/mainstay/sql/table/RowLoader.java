@@ -2,7 +2,8 @@ package dev.mainstay.sql.table;
 
 import org.jspecify.annotations.Nullable;
 
-/// Inserts rows one by one with all that an INSERT checks. One statement's thread.
+/// Inserts rows that DDL produces, with the constraint checks of an INSERT. Belongs to one
+/// statement's thread.
 final class RowLoader {
 
     private final TableWriter writer;
@@ -13,19 +14,19 @@ final class RowLoader {
         this.foreignKeys = foreignKeys;
     }
 
-    /// @param row by attribute number − 1; generated columns are filled
+    /// @param row indexed by attribute number − 1; generated columns are filled in
     void add(@Nullable Object[] row) {
         writer.complete(row);
         writer.insert(row);
     }
 
-    /// A row that the table had before, in another form: what it owed to foreign keys is settled.
+    /// Inserts an existing row during a table rewrite, without checking its foreign keys again.
     void addAgain(@Nullable Object[] row) {
         writer.completeAgain(row);
         writer.insertAgain(row);
     }
 
-    /// The last row has come.
+    /// Runs the checks that are due after the last row.
     void finish() {
         foreignKeys.settle();
     }

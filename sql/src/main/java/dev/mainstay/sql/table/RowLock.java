@@ -12,21 +12,22 @@ import dev.mainstay.sql.txn.Transaction.Wait;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Locks the rows that a plan has read from one table, and finds the newest version of each, also
-/// under another primary key. One statement's thread.
+/// Locks the rows that a plan has read from one table, and finds the newest version of each, even
+/// if its primary key has changed. PostgreSQL's counterpart is `table_tuple_lock`. Belongs to one
+/// statement's thread.
 final class RowLock {
 
-    /// What became of the row.
+    /// The result of locking a row, like PostgreSQL's `TM_Result`.
     enum Found {
-        /// It is locked, and the version that was read still counts.
+        /// The row is locked, and the version that was read is still valid.
         UNCHANGED,
-        /// It is locked in a newer version, which must pass a [RecheckRun].
+        /// The row is locked in a newer version, which must pass a [RecheckRun].
         CHANGED,
-        /// Another transaction has deleted it.
+        /// Another transaction has deleted the row.
         DELETED,
-        /// The statement itself has updated or deleted it, or code within the statement.
+        /// The statement, or a trigger or function within it, has updated or deleted the row.
         SELF_MODIFIED,
-        /// Another transaction has locked it, and the statement says SKIP LOCKED.
+        /// Another transaction has locked the row, and the statement says SKIP LOCKED.
         BUSY
     }
 
@@ -35,7 +36,7 @@ final class RowLock {
     private final int keyColumn;
     private final LockWaitPolicy waiting;
 
-    /// What [#take] found last, under which key, and in which version.
+    /// The last result of [#take]. The fields below hold that row's key, version and lock strength.
     private Found found = Found.UNCHANGED;
 
     private byte[] key = {};
@@ -49,14 +50,17 @@ final class RowLock {
         this.waiting = waiting;
     }
 
-    /// @param row of the plan; it has no key on the missing side of an outer join
+    /// Locks the table's row within a row of the plan, and adds its version to the read set.
+    ///
+    /// @param row has no key if the table is on the null side of an outer join
     Found take(@Nullable Object[] row, Strength strength) {
         var result = find(row, strength);
         relyOnVersion();
         return result;
     }
 
-    /// As [#take], for a caller that may yet give up the lock, and else calls [#relyOnVersion].
+    /// Locks like [#take], but leaves the read set alone. A caller that keeps the lock must call
+    /// [#relyOnVersion].
     Found find(@Nullable Object[] row, Strength strength) {
         newest = null;
         taken = strength;
@@ -73,9 +77,9 @@ final class RowLock {
         return found;
     }
 
-    /// Makes the lock of an UPDATE that changes a key conflict with FOR KEY SHARE. While it waits,
-    /// the statement must not hold the weaker lock: a holder of FOR KEY SHARE may yet update the
-    /// row.
+    /// Upgrades the lock of an UPDATE that changes a key, so that it conflicts with FOR KEY SHARE.
+    /// While it waits, the statement must not hold the weaker lock: a holder of FOR KEY SHARE may
+    /// yet update the row.
     ///
     /// @return false if the row has changed during the wait, so that [#find] must run again
     boolean takeForKeyChange() {
@@ -89,8 +93,8 @@ final class RowLock {
         return now != null && now.revision() == Objects.requireNonNull(newest).revision();
     }
 
-    /// If the statement has not written the row, the row stays locked as by SELECT FOR UPDATE or
-    /// FOR NO KEY UPDATE: an INSERT of its key does not wait.
+    /// Weakens the lock of a row that the statement has not written to FOR UPDATE or FOR NO KEY
+    /// UPDATE, so that an INSERT of its key does not wait.
     void leaveUnwritten() {
         transaction
                 .writerLocks()
@@ -102,8 +106,9 @@ final class RowLock {
         return transaction.isolation() != Isolation.READ_COMMITTED;
     }
 
-    /// Goes from key to key until the row is locked where it is now. A key that the statement has
-    /// written may have been another row's at the snapshot, so that row is followed too.
+    /// Follows the row through changes of its primary key until it is locked under its current key.
+    /// A key that the statement has written may have been another row's at the snapshot, so that
+    /// row is followed too.
     ///
     /// @param seen the revision that was read; 0 for this transaction's own write
     private Found follow(long seen, Strength strength) {
@@ -139,7 +144,7 @@ final class RowLock {
         }
     }
 
-    /// Makes the commit depend on the version that is locked, if there is one.
+    /// Adds the locked version, if there is one, to the transaction's read set.
     void relyOnVersion() {
         if (newest != null && taken == Strength.KEY_SHARE) {
             transaction.expectPresent(key);
@@ -148,14 +153,14 @@ final class RowLock {
         }
     }
 
-    /// FOR KEY SHARE does not conflict with an update that leaves the unique keys alone. It gives
-    /// the version of its snapshot then, as in PostgreSQL.
+    /// Returns whether a newer version has the same unique keys. FOR KEY SHARE does not conflict
+    /// with such an update and returns the snapshot's version, as in PostgreSQL.
     private boolean hasSameKeys(Row now) {
         var read = transaction.get(key);
         return read != null && layout.hasSameKeys(decoded(read), decoded(now));
     }
 
-    /// False if somebody else has it and the statement goes on without it.
+    /// Takes the lock by the wait policy. Returns false if SKIP LOCKED skips the row.
     private boolean lock(Strength strength) {
         if (transaction.lock(
                 key, strength, waiting == LockWaitPolicy.BLOCK ? Wait.BLOCK : Wait.NEVER)) {
@@ -184,12 +189,12 @@ final class RowLock {
         }
     }
 
-    /// The key under which [#take] found the row last.
+    /// Returns the key under which [#take] found the last row.
     byte[] key() {
         return key;
     }
 
-    /// All columns of the row that was locked last.
+    /// Returns all columns of the row that was locked last.
     @Nullable Object[] lockedRow() {
         return decoded(Objects.requireNonNull(newest, "no row is locked"));
     }

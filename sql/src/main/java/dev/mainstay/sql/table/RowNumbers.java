@@ -6,7 +6,8 @@ import dev.mainstay.sql.txn.Database;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 
-/// Numbers for rows of tables without a primary key: they go up, and none comes twice. Any thread.
+/// Allocates ascending, unique numbers that serve as keys in tables without a primary key. Also
+/// carries the tables' activity counters. Thread-safe.
 public final class RowNumbers {
 
     private static final byte ROWS = CatalogPrefix.ROW_NUMBER_COUNTER;
@@ -18,7 +19,6 @@ public final class RowNumbers {
         this.database = database;
     }
 
-    /// How many rows were written, and what else is counted.
     TableCounts counts() {
         return counts;
     }

@@ -8,7 +8,8 @@ import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.type.PgRecord;
 import org.jspecify.annotations.Nullable;
 
-/// What a scan gives of a stored row: see `Plan.SeqScan`. One thread.
+/// Decodes the columns that a scan wants from a stored row, system columns included: see
+/// `Plan.SeqScan`. Belongs to one thread.
 final class RowShape {
 
     private static final int WHOLE = 0;
@@ -19,7 +20,7 @@ final class RowShape {
     private final RowForm codec;
     private final int[] columns;
 
-    /// Whether so many columns are wanted that reading all at once is cheaper.
+    /// True if so many columns are wanted that decoding all of them is cheaper.
     private final boolean isWide;
 
     private final @Nullable Object[] all;
@@ -34,7 +35,7 @@ final class RowShape {
         output = new @Nullable Object[columns.length];
     }
 
-    /// The array is used again for the next row.
+    /// Decodes the cursor's row. The returned array is reused for the next row.
     @Nullable Object[] of(KeyCursor row) {
         return of(row.key(), row.value(), row.valueOffset(), row.revision());
     }
@@ -83,7 +84,7 @@ final class RowShape {
         return record(layout, fields);
     }
 
-    /// The row as a value.
+    /// Returns the row as a value of the table's row type.
     static PgRecord record(TableLayout layout, @Nullable Object[] row) {
         @Nullable Object[] fields = row.clone();
         for (var column : layout.table().columns()) {

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Changes of rows, read by the tables as they are now.
+/// Describes changed rows as text, decoded by the tables' current descriptors. Leaves out tables
+/// that the current role may not read.
 public final class StoredChanges implements ChangeTexts {
 
     private static final int PREFIX_BYTES = 5;
@@ -44,7 +45,7 @@ public final class StoredChanges implements ChangeTexts {
         return texts;
     }
 
-    /// By the storage number of their rows.
+    /// Returns the layouts of the tables that the current role may read, by storage number.
     private Map<Integer, TableLayout> readable() {
         var catalog = env.catalog();
         var role = catalog.role(env.session().backend().currentRole());

@@ -22,8 +22,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What DDL does with stored rows. It holds the tables' locks, so that the newest rows are all
-/// there are.
+/// Scans and rewrites stored rows for DDL. The statement holds the tables' locks, so nobody else
+/// writes them meanwhile.
 public final class StoredRewrite implements TableRewrite {
 
     private final StoredTables tables;
@@ -79,7 +79,7 @@ public final class StoredRewrite implements TableRewrite {
         void take(byte[] key, @Nullable Object[] row);
     }
 
-    /// The array is a new one for each row.
+    /// Visits the newest version of every row. Each row gets a new array.
     private void forEach(Relation table, Execution execution, RowUser user) {
         var layout = tables.layout(table, execution);
         var from = TableLayout.prefix(table.storage());
@@ -95,7 +95,7 @@ public final class StoredRewrite implements TableRewrite {
 
     @Override
     public void fill(Work work, Relation table, Relation.Index index) {
-        // Its expressions may call functions of the table's owner.
+        // Index expressions may call functions of the table's owner.
         work.env()
                 .session()
                 .backend()

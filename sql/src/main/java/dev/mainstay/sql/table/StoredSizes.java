@@ -7,20 +7,20 @@ import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.service.TableSizes;
 import dev.mainstay.sql.txn.Database;
 
-/// Sizes as the node's store estimates them, and numbers of rows as ANALYZE left them.
+/// Estimates table sizes: bytes from the node's store, and row counts from the last ANALYZE.
 public final class StoredSizes implements TableSizes {
 
     private static final int PAGE_BYTES = 8_192;
 
-    /// Up to so many rows are read where the store's estimate does not do.
+    /// The most rows that are read when the store's estimate is not enough.
     private static final int SAMPLE_ROWS = 10_000;
 
     private static final int SAMPLE_BYTES = 8 << 20;
 
-    /// The store compresses, so the size of a table tells its rows only within such a factor.
+    /// The store compresses, so a row count derived from a table's size may be off by this factor.
     private static final int DOUBT = 10;
 
-    /// The first keys of a range.
+    /// The count and size of the first rows of a key range.
     private record Sample(long rows, long bytes, boolean isWhole) {}
 
     private final Database database;
@@ -36,7 +36,7 @@ public final class StoredSizes implements TableSizes {
         return size(relation.oid(), relation.storage());
     }
 
-    /// A primary key has no entries of its own: it is as big as the table.
+    /// A primary key has no entries of its own, so it reports the table's size.
     @Override
     public Size size(Relation relation, Relation.Index index) {
         return size(relation.oid(), index.holdsRows() ? relation.storage() : index.storage());
@@ -87,7 +87,7 @@ public final class StoredSizes implements TableSizes {
         return isPlausible ? counted : Math.max(sample.rows, bySize);
     }
 
-    /// Reads beside the transaction, which must not come to rely on these rows.
+    /// Reads outside the transaction, so that these rows stay out of its read set.
     private Sample sample(byte[] prefix) {
         long rows = 0;
         long bytes = 0;

@@ -15,7 +15,8 @@ import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
 
-/// The tables of one database. One for all sessions.
+/// Creates the executor's nodes that scan, lock and write stored tables. All sessions share one
+/// instance.
 public final class StoredTables implements TableAccess {
 
     private final TableLayouts layouts = new TableLayouts();
@@ -41,7 +42,7 @@ public final class StoredTables implements TableAccess {
         return new IndexScan(plan, layout(plan.table(), execution), execution, counts);
     }
 
-    /// What is done with them.
+    /// Returns the counters behind `pg_stat_user_tables` and `pg_stat_user_indexes`.
     public TableActivity activity() {
         return numbers.counts();
     }
@@ -63,8 +64,9 @@ public final class StoredTables implements TableAccess {
         return new LockedRows(plan, layouts, execution);
     }
 
-    /// Locks the table that a step writes, and those in which its foreign keys will certainly look.
-    /// False if DDL was faster: then it must be planned again.
+    /// Locks the table that a step writes, and the tables that its foreign key checks will
+    /// certainly read. Returns false if concurrent DDL has changed one of them; the statement must
+    /// then be planned again.
     public static boolean claim(Plan.Modify step, Transaction transaction, CatalogView catalog) {
         var table = step.table();
         if (!transaction.relyOnTable(table.oid(), table.key().bytes())) {
@@ -85,7 +87,7 @@ public final class StoredTables implements TableAccess {
 
     @Override
     public Rows modify(Plan.Modify plan, Execution execution) {
-        // Steps that write to one table share what is done once a statement.
+        // All writing steps of a statement share one queue of checks and triggers.
         var foreignKeys =
                 execution.shared(
                         ForeignKeyChecks.class,
@@ -102,7 +104,7 @@ public final class StoredTables implements TableAccess {
                 : new ModifiedRows(plan, foreignKeys, writer, execution);
     }
 
-    /// Writes rows that no plan gives, as COPY's and those of a rewritten table. `finish` it.
+    /// Returns a writer for rows that DDL produces, as in a table rewrite.
     RowLoader loader(Relation table, Plan.RowRules rules, Execution execution) {
         var foreignKeys = foreignKeys(execution);
         var layout = layout(table, execution);

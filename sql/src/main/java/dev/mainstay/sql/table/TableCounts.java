@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Counts what is done with each table and index. Any thread.
+/// Counts this node's scans and writes of each table and index, in memory. Thread-safe.
 final class TableCounts implements TableActivity {
 
     private static final long EPOCH_MILLIS = 946_684_800_000L;
@@ -16,10 +16,11 @@ final class TableCounts implements TableActivity {
 
     private final Map<Integer, Counts> known = new ConcurrentHashMap<>();
 
-    /// The last time that an event happened to a relation, and the counts at that time.
+    /// How often an event has happened to a relation, when it happened last, and the counts at that
+    /// time.
     private record Mark(long times, long millis, Map<Kind, Long> counts) {}
 
-    /// Of one relation.
+    /// The counters of one table or index.
     static final class Counts {
 
         private final Map<Kind, LongAdder> numbers = new EnumMap<>(Kind.class);

@@ -19,12 +19,12 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Where a table's rows and index entries lie, and in which form. Immutable, one for each version
-/// of the table's descriptor.
+/// The key ranges and encodings of a table's rows and index entries. Immutable; there is one for
+/// each version of the table's descriptor.
 ///
-/// Every key begins with the byte of SQL's tables and the storage number of the table or the index.
-/// With a primary key, rows lie under its columns; without, or if it is deferrable, under a number
-/// that counts up.
+/// Every key begins with `Keyspace.TABLE` and the storage number of the table or index. A row's key
+/// continues with its primary key. If the table has none, or a deferrable one, it continues with a
+/// number from [RowNumbers].
 public final class TableLayout {
 
     private static final int PREFIX_BYTES = 5;
@@ -41,7 +41,8 @@ public final class TableLayout {
         types = new ArrayList<>();
         @Nullable Object[] missing = new @Nullable Object[table.columns().size()];
         for (var column : table.columns()) {
-            // The type of a dropped column may be gone; all that users make lie in rows as bytes.
+            // The type of a dropped column may have been dropped too. All user-defined types are
+            // stored like `bytea`.
             boolean isGone = column.isDropped() && column.type() >= Oids.FIRST_OF_USERS;
             var type = isGone ? Types.get(Oids.BYTEA) : typeOf.apply(column.type());
             types.add(type);
@@ -70,19 +71,19 @@ public final class TableLayout {
         var names = new ArrayList<String>();
         var present = new ArrayList<PgType>();
         for (var column : table.columns()) {
-            // A dropped column stays a field.
+            // A dropped column keeps its field.
             names.add(column.isDropped() ? "" : column.name());
             present.add(column.isDropped() ? Types.get(Oids.VOID) : types.get(column.number() - 1));
         }
         return NamedTypes.of(names, present);
     }
 
-    /// What a row has as a value.
+    /// Returns the fields of the table's row type.
     public NamedTypes rowTypes() {
         return rowTypes;
     }
 
-    /// Whether types that users can change are still as they were.
+    /// Returns whether the columns' user-defined types are unchanged since this layout was built.
     @SuppressWarnings("ReferenceEquality") // a changed type is another object
     boolean isOf(IntFunction<PgType> typeOf) {
         for (var type : types) {
@@ -105,17 +106,17 @@ public final class TableLayout {
         return types;
     }
 
-    /// How keys of rows are made; null for a table whose rows have numbers.
+    /// Returns the encoder of the rows' keys, or null if the rows are numbered.
     public @Nullable IndexKeys primary() {
         return primary;
     }
 
-    /// All other indexes that writers maintain.
+    /// Returns the other indexes that writers must maintain.
     public List<IndexKeys> secondary() {
         return secondary;
     }
 
-    /// The key forms of an index, whichever it is.
+    /// Returns the encoder of a primary or secondary index, by oid.
     public IndexKeys keys(int index) {
         if (primary != null && primary.index().oid() == index) {
             return primary;
@@ -128,14 +129,15 @@ public final class TableLayout {
         throw new AssertionError("no index " + index + " on " + table.name());
     }
 
-    /// Where the keys of all rows begin.
+    /// Returns the prefix of the keys of all rows.
     byte[] first() {
         return table.storage() == EtcdRows.STORAGE
                 ? new byte[] {Keyspace.KV}
                 : prefix(table.storage());
     }
 
-    /// The beginning of all keys of a storage number, and the end of those of the number before.
+    /// Returns the prefix of all keys of a storage number. It is also the exclusive end for the
+    /// previous number.
     public static byte[] prefix(int storage) {
         return begin(new KeySink(), storage).toByteArray();
     }
@@ -144,24 +146,25 @@ public final class TableLayout {
         return sink.int1(Keyspace.TABLE).int4(storage);
     }
 
-    /// The key of a row that has no primary key.
+    /// Returns the key of a row in a table without a primary key.
     static byte[] numbered(int storage, long number) {
         return begin(new KeySink(), storage).int8(number).toByteArray();
     }
 
-    /// What tells a row from the others of its table: its key without the storage number.
+    /// Returns a row's key without the prefix that all rows of the table share.
     static byte[] suffix(byte[] rowKey) {
         var suffix = new byte[rowKey.length - PREFIX_BYTES];
         System.arraycopy(rowKey, PREFIX_BYTES, suffix, 0, suffix.length);
         return suffix;
     }
 
-    /// Whether two versions of a row agree in all columns that a foreign key could refer to.
+    /// Returns whether two versions of a row agree in all columns that a foreign key could refer
+    /// to.
     boolean hasSameKeys(@Nullable Object[] before, @Nullable Object[] now) {
         return !hasKeyColumn(column -> !ValueIdentity.isSame(before[column - 1], now[column - 1]));
     }
 
-    /// Whether a foreign key could refer to one of these columns.
+    /// Returns whether a foreign key could refer to one of these columns.
     boolean hasKeyAmong(int[] columns) {
         return hasKeyColumn(key -> Arrays.stream(columns).anyMatch(column -> column == key));
     }

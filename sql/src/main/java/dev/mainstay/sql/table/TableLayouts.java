@@ -6,14 +6,15 @@ import dev.mainstay.sql.type.PgType;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The layouts of tables that were used, by descriptor. Any thread.
+/// A cache of [TableLayout]s by descriptor. Thread-safe.
 public final class TableLayouts {
 
     private static final long CACHED_BYTES_MAX = 48 << 20;
 
     private final BoundedCache<Same, TableLayout> known = new BoundedCache<>(CACHED_BYTES_MAX);
 
-    /// A descriptor as this very object: uncommitted ones may have the same number and version.
+    /// Compares descriptors by identity, because different uncommitted ones may have the same oid
+    /// and version.
     private record Same(Relation table) {
 
         @Override
@@ -29,7 +30,7 @@ public final class TableLayouts {
     }
 
     public TableLayout of(Relation table, IntFunction<PgType> typeOf) {
-        // Descriptors are shared by everybody who sees the same catalog, so most look-ups find it.
+        // Sessions that see the same catalog share its descriptors, so most look-ups hit.
         var layout = known.get(new Same(table));
         if (layout == null || !layout.isOf(typeOf)) {
 

@@ -10,46 +10,48 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What DDL asks of stored rows. It holds the tables' locks; errors are those that PostgreSQL
-/// gives.
+/// The operations on stored rows that DDL needs. The caller holds the tables' locks. Errors are
+/// PostgreSQL's.
 public interface TableRewrite {
 
-    /// The statement at work; `catalog` has what it has changed so far.
+    /// The running DDL statement; `catalog` includes its changes so far.
     record Work(Transaction transaction, CatalogView catalog, Env env) {}
 
-    /// From now on this transaction writes under a new storage number.
+    /// Declares that the transaction is about to write under a newly allocated storage number.
     void begin(Transaction transaction, int storage);
 
-    /// Makes the entries of a new index: 23505 `could not create unique index "…"`.
+    /// Builds the entries of a new index. Throws 23505 `could not create unique index "…"` for
+    /// duplicates.
     void fill(Work work, Relation table, Relation.Index index);
 
-    /// Whether every row has the same key in an index and in another version of that index.
+    /// Returns whether every row has the same key in an index and in another version of that index.
     boolean hasSameKeys(Work work, Relation table, Relation.Index index, Relation.Index other);
 
-    /// Checks all rows against a CHECK or a foreign key: 23514 `check constraint "…" of relation
-    /// "…" is violated by some row`, 23503.
+    /// Validates all rows against a CHECK constraint (23514) or a foreign key (23503).
     void check(Work work, Relation table, Relation.Constraint constraint);
 
-    /// 23502 `column "…" of relation "…" contains null values`.
+    /// Throws 23502 if one of the columns contains a NULL.
     void checkNotNull(Work work, Relation table, List<Integer> columns);
 
-    /// The value of an expression without columns, once.
+    /// Evaluates an expression that refers to no column.
     @Nullable Object evaluate(Work work, Expr expression);
 
-    /// Writes the rows of `before` again as those of `after`, which has new storage numbers, and
-    /// fills all its indexes.
+    /// Copies the rows of `before` into `after`, which has new storage numbers, and builds all its
+    /// indexes.
     ///
-    /// @param values what columns of `after` become, from the old row as entry 1, or if generated
-    ///   from the new one; others keep their value, and those that `before` has not are NULL
+    /// @param values expressions for the changed columns of `after`. They read the old row as range
+    ///   table entry 1; those of generated columns read the new row. Other columns keep their
+    ///   value, and added columns are NULL
     void rewrite(Work work, Relation before, Relation after, Map<Integer, Expr> values);
 
-    /// Writes the rows of a query into a new table, columns in their order; answers how many.
+    /// Inserts the rows of a query into a new table, matching columns by position. Returns their
+    /// number.
     long fill(Work work, Relation table, Query query);
 
-    /// Deletes the rows of a table or the entries of an index one by one, if there are at most
-    /// `count`; else false.
+    /// Deletes the rows of a table or the entries of an index one by one. Returns false, and
+    /// deletes nothing, if there are more than `count`.
     boolean clear(Work work, int storage, int count);
 
-    /// Gives up the rows of a table or the entries of an index.
+    /// Deletes all rows of a table or entries of an index as one key range.
     void discard(Work work, int storage);
 }

@@ -9,7 +9,7 @@ import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.KeyCursor;
 import org.jspecify.annotations.Nullable;
 
-/// All rows of a table, in the order of their keys.
+/// Reads all rows of a table in key order. PostgreSQL's counterpart is `nodeSeqscan.c`.
 final class TableScan implements Rows {
 
     private final Execution execution;

@@ -26,8 +26,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The triggers of one table for one step that writes to it. Rows are arrays by attribute number −
-/// 1.
+/// Fires the triggers of one table for one plan step that writes to it; PostgreSQL's counterpart is
+/// `trigger.c`. Rows are arrays indexed by attribute number − 1.
 final class TableTriggers {
 
     private final TableLayout layout;
@@ -39,19 +39,21 @@ final class TableTriggers {
 
     private final Whole whole;
 
-    /// The columns that UPDATE sets, by number; null if they do not matter.
+    /// The attribute numbers of the columns that UPDATE sets, or null if they do not matter.
     private @Nullable List<Integer> updated;
 
-    /// @param condition over the old row and the new one, each with the whole row as its last
-    ///   column; null for none
+    /// An enabled trigger.
+    ///
+    /// @param condition its WHEN clause, or null. It reads the old and the new row, each with the
+    ///   whole row as an extra last column
     private record Armed(Trigger trigger, @Nullable Evaluator condition) {}
 
-    /// What belongs to the whole statement, however many of its steps write to the table.
+    /// The trigger state of one table that all steps of a statement share.
     ///
-    /// @param changes by event, if a trigger wants to see all of them
-    /// @param entered the events that the statement has begun with
-    /// @param ends the triggers AFTER it that wait, by event
-    /// @param written the keys that it has written or deleted itself
+    /// @param changes the transition tables by event, if a trigger wants them
+    /// @param entered the events whose BEFORE STATEMENT triggers have fired
+    /// @param ends the queued AFTER STATEMENT triggers, by event
+    /// @param written the keys that the statement itself has written or deleted
     record Whole(
             Map<TriggerEvent, TransitionRows> changes,
             Set<TriggerEvent> entered,
@@ -67,7 +69,8 @@ final class TableTriggers {
         whole.written.add(Key.wrap(key));
     }
 
-    /// 27000 if a row that the statement comes to was changed by a trigger, and not by itself.
+    /// Throws 27000 if an already modified row was changed by a trigger and not by the statement
+    /// itself.
     void checkOwn(byte[] key) {
         if (!whole.written.contains(Key.wrap(key))) {
             throw TableWriter.changedByTrigger(TriggerEvent.UPDATE);
@@ -99,21 +102,22 @@ final class TableTriggers {
         updated = columns;
     }
 
-    /// A statement begins to write; `plan` says what it may do.
+    /// Fires the BEFORE STATEMENT triggers of every event that `plan` may cause.
     void begin(Plan.Modify plan) {
         for (TriggerEvent event : events(plan)) {
             enter(event);
         }
     }
 
-    /// What keys do to rows that refer to others counts as part of the statement.
+    /// Fires an event's BEFORE STATEMENT triggers, once a statement. Referential actions count as
+    /// part of the statement.
     void enter(TriggerEvent event) {
         if (whole.entered.add(event)) {
             statement(event, true);
         }
     }
 
-    /// It has written its last row.
+    /// Queues the AFTER STATEMENT triggers when the step has written its last row.
     void end(Plan.Modify plan) {
         events(plan).reversed().forEach(this::leave);
     }
@@ -176,10 +180,10 @@ final class TableTriggers {
                                 && trigger.events().contains(TriggerEvent.UPDATE));
     }
 
-    /// Triggers BEFORE a row. False if one of them wants it left alone.
+    /// Fires the BEFORE and INSTEAD OF triggers of a row. Returns false if a trigger skips the row.
     ///
-    /// @param before null for INSERT
-    /// @param now is changed; null for DELETE
+    /// @param before the old row, or null for INSERT
+    /// @param now the new row, which triggers may change, or null for DELETE
     boolean before(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
@@ -259,7 +263,8 @@ final class TableTriggers {
         }
     }
 
-    /// A row of another type has the right types of fields, but not their lengths and scales.
+    /// Applies the columns' lengths and scales to a row that a trigger returned as another row
+    /// type.
     private void applyTypmods(@Nullable Object[] row) {
         var rules = execution.env().engine().tableRules();
         for (var column : table.columns()) {
@@ -288,7 +293,7 @@ final class TableTriggers {
                         at + 1);
     }
 
-    /// Remembers a row for the triggers AFTER it, which run when the statement has written all.
+    /// Queues the AFTER ROW triggers of a row, and adds it to the transition tables.
     void after(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
@@ -324,7 +329,7 @@ final class TableTriggers {
         return null;
     }
 
-    /// Triggers of the statement as a whole.
+    /// Fires the BEFORE STATEMENT triggers, or queues the AFTER STATEMENT triggers.
     private void statement(TriggerEvent event, boolean isBefore) {
         for (var armed : triggers) {
             var trigger = armed.trigger;

@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes rows of one table with their index entries, and refuses those that break a constraint of
-/// the table itself. Foreign keys hear of each row. Rows are arrays by attribute number − 1.
+/// Writes rows of one table with their index entries. It enforces NOT NULL, CHECK and unique
+/// constraints, and reports each row to [ForeignKeyChecks] and the triggers. Rows are arrays
+/// indexed by attribute number − 1.
 final class TableWriter {
 
     private final TableLayout layout;
@@ -32,7 +33,7 @@ final class TableWriter {
     private final ForeignKeyChecks foreignKeys;
     private final DeferrableKeys deferrable;
 
-    /// Null for a table that has none.
+    /// Null if the table has no triggers.
     final @Nullable TableTriggers triggers;
 
     private final @Nullable IndexEntryBuilder primary;
@@ -101,7 +102,8 @@ final class TableWriter {
         return layout;
     }
 
-    /// Lets triggers change a row before it is written; false if one wants it left alone.
+    /// Fires the BEFORE ROW triggers, which may change `now`. Returns false if a trigger skips the
+    /// row.
     boolean prepare(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
@@ -109,8 +111,8 @@ final class TableWriter {
         return triggers == null || triggers.before(event, before, now);
     }
 
-    /// As [#prepare] for a row that is there: 27000 if a trigger or a function of the statement has
-    /// changed it by itself.
+    /// Fires the BEFORE ROW triggers for an existing row. Throws 27000 if a trigger or a function
+    /// of the statement has itself modified that row.
     boolean prepare(
             TriggerEvent event,
             byte[] key,
@@ -123,14 +125,15 @@ final class TableWriter {
         return isWanted;
     }
 
-    /// The same for whoever looks at the row again by itself.
+    /// Fires the BEFORE ROW triggers for an existing row. The caller must check whether they
+    /// modified the stored row.
     boolean prepareChange(
             TriggerEvent event, @Nullable Object[] before, @Nullable Object @Nullable [] now) {
         if (triggers == null) {
             return true;
         }
         for (int i = 0; now != null && i < generated.length; i++) {
-            // They are computed after the triggers.
+            // Generated columns are computed after the triggers.
             now[generatedColumns[i] - 1] = null;
         }
         return triggers.before(event, before, now);
@@ -148,7 +151,7 @@ final class TableWriter {
                                 + " propagate changes to other rows.");
     }
 
-    /// Fills generated columns and checks the row by itself.
+    /// Computes the generated columns, and checks the NOT NULL and CHECK constraints.
     void complete(@Nullable Object[] row) {
         generate(row);
         for (var column : layout.table().columns()) {
@@ -163,8 +166,8 @@ final class TableWriter {
         }
     }
 
-    /// As [#complete] for a row that the table had before: its checks have been made, or are yet to
-    /// be made by whoever changes the table.
+    /// Like [#complete], for a row of a table rewrite. Skips CHECK constraints: they have been
+    /// checked before, or the DDL statement validates them afterwards.
     void completeAgain(@Nullable Object[] row) {
         generate(row);
         for (var column : layout.table().columns()) {
@@ -174,7 +177,7 @@ final class TableWriter {
         }
     }
 
-    /// That a written row is still in the views through which it was written.
+    /// Enforces WITH CHECK OPTION of the views through which the row was written.
     private void checkViews(@Nullable Object[] row) {
         for (var check : viewChecks) {
             if (!check.condition.isTrue(row, Evaluator.NO_ROW)) {
@@ -189,7 +192,7 @@ final class TableWriter {
         }
     }
 
-    /// Writes a new, completed row.
+    /// Inserts a row that has passed [#complete].
     void insert(@Nullable Object[] row) {
         var key = insertQuietly(row);
         checkViews(row);
@@ -201,14 +204,14 @@ final class TableWriter {
         }
     }
 
-    /// Writes a row that the table had before, in another form: foreign keys do not hear of it, and
-    /// two with the same key are the index's trouble.
+    /// Inserts a row of a table rewrite. Foreign keys and triggers are skipped, and a duplicate key
+    /// is reported as a failed index build.
     void insertAgain(@Nullable Object[] row) {
         isRebuilding = true;
         insertQuietly(row);
     }
 
-    /// Answers the row's key.
+    /// Stores a new row and its index entries, and returns the row's key.
     private byte[] insertQuietly(@Nullable Object[] row) {
         byte[] key;
         if (primary == null) {
@@ -247,7 +250,7 @@ final class TableWriter {
         }
     }
 
-    /// Makes a unique key this transaction's own, or says that it is taken.
+    /// Locks a unique key for this transaction, or throws 23505 if a row has it.
     private void claim(IndexKeys keys, @Nullable Object[] values, byte[] key) {
         var owner = isClaimed(keys, values, key) ? null : owner(keys, key, null);
         if (owner != null) {
@@ -263,7 +266,8 @@ final class TableWriter {
                 : violations.duplicate(keys.index(), values);
     }
 
-    /// Whether the lock of a free key is on its way.
+    /// Requests the lock of a free key without waiting for the reply. Returns false if the key is
+    /// taken or the lock cannot be requested that way.
     private boolean isClaimed(IndexKeys keys, @Nullable Object[] values, byte[] key) {
         return present(keys, key) == null
                 && transaction.lockSoon(
@@ -274,11 +278,11 @@ final class TableWriter {
                         });
     }
 
-    /// The key of the row that has a unique key, or null: then the key is locked, so that a row can
-    /// be inserted. An open transaction that has written the row may leave the key free, and is
-    /// waited for.
+    /// Returns the key of the row that has a unique key. If no row has it, locks the unique key for
+    /// an insert and returns null. Waits for an open transaction that has written the row, since
+    /// that transaction may free the key.
     ///
-    /// @param lock in which the row shall be locked for an update; null for none
+    /// @param lock the strength in which to lock the row for an update, or null
     private byte @Nullable [] owner(IndexKeys keys, byte[] key, @Nullable Strength lock) {
         while (true) {
             var owner = present(keys, key);
@@ -318,10 +322,11 @@ final class TableWriter {
         return IndexKeys.rowKey(layout.table().storage(), key, entry.value(), entry.offset());
     }
 
-    /// The key of a row that a new one would clash with in one of these indexes (none named: in
-    /// any), or null. The keys are locked then, so that the row can be inserted.
+    /// Returns the key of a row that conflicts with a new row in one of the arbiter indexes. If
+    /// there is none, locks the new row's keys for the insert and returns null.
     ///
-    /// @param lock in which the row that is there shall be locked for an update; null for none
+    /// @param indexes the arbiters' oids; empty for all unique indexes
+    /// @param lock the strength in which to lock the conflicting row for an update, or null
     byte @Nullable [] findClash(
             @Nullable Object[] row, List<Integer> indexes, @Nullable Strength lock) {
         if (primary != null && isArbiter(primary, indexes)) {
@@ -354,8 +359,8 @@ final class TableWriter {
         return index.isUnique() && (indexes.isEmpty() || indexes.contains(index.oid()));
     }
 
-    /// Replaces a row that is locked by a completed one. As long as it keeps its unique keys,
-    /// others may go on referring to it.
+    /// Replaces a locked row by one that has passed [#complete]. As long as the row keeps its
+    /// unique keys, other transactions may still add references to it.
     void update(byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
         counts.add(Kind.UPDATED);
         transaction.lock(key, Strength.REWRITE, Wait.BLOCK);
@@ -415,14 +420,14 @@ final class TableWriter {
         transaction.put(entry.key(), entry.value());
     }
 
-    /// The row gives up a key: who looks for that must wait.
+    /// Upgrades the lock of a row that gives up a unique key, so that checks of that key wait.
     private void leave(IndexEntryBuilder maker, IndexKeys.Entry entry, byte[] row) {
         if (entry.isUnique() || maker.keys().index().isDeferrable()) {
             transaction.lock(row, Strength.REMOVAL, Wait.BLOCK);
         }
     }
 
-    /// Deletes a row that is locked.
+    /// Deletes a locked row and its index entries.
     void delete(byte[] key, @Nullable Object[] row) {
         transaction.lock(key, Strength.REMOVAL, Wait.BLOCK);
         counts.add(Kind.DELETED);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that one statement changed, for the triggers after it.
+/// The transition tables (REFERENCING OLD TABLE, NEW TABLE) of one statement, table and event.
 final class TransitionRows implements TriggerCalls.Changes {
 
     private final TableLayout layout;
@@ -20,7 +20,7 @@ final class TransitionRows implements TriggerCalls.Changes {
     private final List<PgRecord> before = new ArrayList<>();
     private final List<PgRecord> now = new ArrayList<>();
 
-    /// Made when a trigger first asks: then all is written.
+    /// Built when a trigger first asks. All rows have been written by then.
     private @Nullable PgArray allBefore;
 
     private @Nullable PgArray allNow;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// INSERT, UPDATE or DELETE of a view whose triggers do what is to be done.
+/// Runs INSERT, UPDATE or DELETE on a view with INSTEAD OF triggers.
 final class ViewRows implements Rows {
 
     private final Plan.Modify plan;

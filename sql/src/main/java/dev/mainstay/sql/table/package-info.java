@@ -1,5 +1,19 @@
-/// Stored tables as plans read and write them: scans, row locks, INSERT, UPDATE and DELETE with all
-/// constraints, over `txn.Transaction`. A statement's own thread runs it.
+/// Scans, locks and writes stored tables through a `txn.Transaction`, with all constraints and
+/// triggers. Start at [StoredTables], which the executor calls as its `TableAccess`; a node that
+/// writes or locks calls back into the executor for its input rows. Everything runs on the
+/// statement's thread.
+///
+/// - Storage layout: [TableLayout], [TableLayouts], [IndexKeys], [EtcdKeys], [IndexEntryBuilder],
+///   [RowNumbers].
+/// - Scans: [TableScan], [IndexScan], [RowShape].
+/// - Row locks: [LockedRows], [RowLock], [RecheckRun], [PrefetchedRows].
+/// - Writes: [ModifiedRows], [MergedRows], [ViewRows], [ConflictAction], and below them
+///   [TableWriter].
+/// - Constraints: [ForeignKeyChecks], [ParentCheck], [ReferentialActions], [KeyConversion],
+///   [DeferrableKeys], [ConstraintViolations], [CurrentTables].
+/// - Triggers: [TableTriggers], [TransitionRows].
+/// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader].
+/// - For monitoring: [TableCounts], [StoredSizes], [StoredChanges].
 @NullMarked
 package dev.mainstay.sql.table;
 
