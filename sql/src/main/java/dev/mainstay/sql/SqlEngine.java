@@ -253,7 +253,7 @@ public final class SqlEngine implements Engine {
             return false;
         }
         for (var step : ((PlannedStatement) prepared).writing()) {
-            if (!StoredTables.claim(step, work.transaction(), work.env().catalog())) {
+            if (!StoredTables.lockTables(step, work.transaction(), work.env().catalog())) {
                 return false;
             }
         }

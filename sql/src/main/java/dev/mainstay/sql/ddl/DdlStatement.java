@@ -94,8 +94,8 @@ final class DdlStatement {
         return context.rewrite();
     }
 
-    TableRewrite.Work work() {
-        return new TableRewrite.Work(context.transaction(), view(), context.env());
+    TableRewrite.Context work() {
+        return new TableRewrite.Context(context.transaction(), view(), context.env());
     }
 
     AnalyzerContext analyzer() {

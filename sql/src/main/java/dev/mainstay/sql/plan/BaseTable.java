@@ -24,15 +24,15 @@ final class BaseTable {
     final @Nullable Relation relation;
 
     /// The plan of a subquery, function and the like, which has no choice; else null.
-    final @Nullable PlanDraft ready;
+    final @Nullable PlanDraft subPlan;
 
     /// Parameters of `ready` that other tables' rows fill.
-    final List<Plan.Assign> handed;
+    final List<Plan.Assign> lateralParameters;
 
     final List<Path> paths = new ArrayList<>();
 
     /// Rows before and after `filters`.
-    double stored = 1;
+    double unfilteredRows = 1;
 
     double rows = 1;
 
@@ -42,16 +42,16 @@ final class BaseTable {
             List<Expr> columns,
             List<Clause> filters,
             @Nullable Relation relation,
-            @Nullable PlanDraft ready,
-            List<Plan.Assign> handed) {
+            @Nullable PlanDraft subPlan,
+            List<Plan.Assign> lateralParameters) {
         this.level = level;
         this.entry = entry;
         this.bit = level.bits(entry);
         this.columns = columns;
         this.filters = filters;
         this.relation = relation;
-        this.ready = ready;
-        this.handed = handed;
+        this.subPlan = subPlan;
+        this.lateralParameters = lateralParameters;
     }
 
     String alias() {

@@ -16,11 +16,12 @@ public final class CatalogStatistics implements Statistics {
     /// Of the statistics that are kept decoded, for all sessions.
     private static final long CACHED_BYTES_MAX = 32 << 20;
 
-    private static final BoundedCache<Integer, Ready> READY = new BoundedCache<>(CACHED_BYTES_MAX);
+    private static final BoundedCache<Integer, Decoded> DECODED =
+            new BoundedCache<>(CACHED_BYTES_MAX);
 
     private final CatalogView catalog;
 
-    private record Ready(long analyzed, long version, Table table) {}
+    private record Decoded(long analyzed, long version, Table table) {}
 
     public CatalogStatistics(CatalogView catalog) {
         this.catalog = catalog;
@@ -33,13 +34,13 @@ public final class CatalogStatistics implements Statistics {
         if (stored == null || table == null) {
             return null;
         }
-        var known = READY.get(relation);
+        var known = DECODED.get(relation);
         if (known == null
                 || known.analyzed() != stored.analyzed()
                 || known.version() != table.version()) {
-            known = new Ready(stored.analyzed(), table.version(), read(stored, table));
+            known = new Decoded(stored.analyzed(), table.version(), read(stored, table));
 
-            READY.put(relation, known);
+            DECODED.put(relation, known);
         }
         return known.table();
     }

@@ -13,11 +13,11 @@ final class Clause {
     final long tables;
 
     /// What it speaks of.
-    final long seen;
+    final long referenced;
 
     /// 0 if rows that fail it go away. Else it belongs to an outer join and only decides who is
     /// whose partner; these are the tables whose rows stay in any case.
-    final long kept;
+    final long preserved;
 
     /// Tables whose rows an outer join below may have replaced by nulls; the condition must see
     /// that.
@@ -35,13 +35,13 @@ final class Clause {
             QueryLevel level,
             Expr expression,
             long tables,
-            long kept,
+            long preserved,
             long nullable,
             @Nullable EquivalenceClass source) {
         this.expression = expression;
         this.tables = tables;
-        this.seen = level.bits(expression);
-        this.kept = kept;
+        this.referenced = level.bits(expression);
+        this.preserved = preserved;
         this.nullable = nullable;
         this.source = source;
         boolean isComparison =
@@ -57,18 +57,18 @@ final class Clause {
     }
 
     boolean isFilter() {
-        return kept == 0;
+        return preserved == 0;
     }
 
     /// Whether it can be asked while `table` is read, with rows of the others at hand.
     boolean canMoveTo(long table) {
-        return TableSets.meet(seen, table)
-                && !TableSets.meet(kept, table)
-                && !TableSets.meet(nullable, table);
+        return TableSets.overlap(referenced, table)
+                && !TableSets.overlap(preserved, table)
+                && !TableSets.overlap(nullable, table);
     }
 
     /// Whether one of its operands is a value of these tables.
-    boolean ties(long tables) {
+    boolean hasOperandIn(long tables) {
         return (left != 0 && TableSets.contains(tables, left))
                 || (right != 0 && TableSets.contains(tables, right));
     }

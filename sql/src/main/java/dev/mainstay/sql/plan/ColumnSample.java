@@ -31,7 +31,7 @@ final class ColumnSample {
     private int wide;
     private long width;
 
-    private record Value(Object value, long place) {}
+    private record Value(Object value, long position) {}
 
     /// Equal values: where they begin in `values`, and how many there are.
     private record Run(int from, int count) {}
@@ -51,7 +51,7 @@ final class ColumnSample {
             if (size > WIDEST) {
                 wide++;
             } else {
-                values.add(new Value(value, one.place()));
+                values.add(new Value(value, one.position()));
             }
         }
     }
@@ -75,7 +75,7 @@ final class ColumnSample {
         }
         values.sort(
                 Comparator.<Value, Object>comparing(Value::value, type.codec()::compare)
-                        .thenComparingLong(Value::place));
+                        .thenComparingLong(Value::position));
         var runs = runs();
         double distinct = distinct(runs);
         var common = common(runs, distinct);
@@ -181,7 +181,7 @@ final class ColumnSample {
         double sumXx = 0;
         double sumYy = 0;
         for (int i = 0; i < count; i++) {
-            double y = values.get(i).place();
+            double y = values.get(i).position();
             sumX += i;
             sumY += y;
             sumXy += i * y;

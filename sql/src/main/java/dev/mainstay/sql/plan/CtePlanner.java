@@ -79,7 +79,7 @@ final class CtePlanner {
                 cte.isMaterialized() == null
                         ? uses == 1
                         : !Boolean.TRUE.equals(cte.isMaterialized());
-        if (!isWanted || cte.isRecursive() || RowLockPlanner.areIn(cte.query())) {
+        if (!isWanted || cte.isRecursive() || RowLockPlanner.hasLockingClause(cte.query())) {
             return false;
         }
         boolean[] isVolatile = {false};

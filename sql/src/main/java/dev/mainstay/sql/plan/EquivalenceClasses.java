@@ -104,7 +104,8 @@ final class EquivalenceClasses {
 
     /// `outside = inside` of an outer join, where `outside` is a constant: then only rows with that
     /// constant can be partners.
-    void mirror(Expr.OperatorCall call, Expr inside, EquivalenceClass outside, int region) {
+    void propagateConstant(
+            Expr.OperatorCall call, Expr inside, EquivalenceClass outside, int region) {
         var constant = outside.constant();
         int family = OperatorFamilies.equalityFamily(call.operator());
         if (constant != null && family == outside.family) {

@@ -30,10 +30,11 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
             case Expr.SubLink link -> new SubPlanPlanner(level, scope).plan(link, this);
             case Expr.AggregateCall call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
             case Expr.Grouping call when call.levelsUp() > 0 -> outer(call, call.levelsUp());
-            case Expr.Case choice -> CanonicalExpressions.at(0, choice(choice));
-            case Expr.Bool bool when bool.kind() != Expr.BoolKind.NOT -> connected(bool);
+            case Expr.Case choice -> CanonicalExpressions.at(0, foldCase(choice));
+            case Expr.Bool bool when bool.kind() != Expr.BoolKind.NOT -> foldAndOr(bool);
             case Expr.Coalesce coalesce -> CanonicalExpressions.at(0, coalesce(coalesce));
-            default -> Simplifier.simplify(level.planning.context, located(inner(expression)));
+            default ->
+                    Simplifier.simplify(level.planning.context, withoutLocation(inner(expression)));
         };
     }
 
@@ -50,7 +51,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
     }
 
     /// Calls of volatile functions get a number instead: they are never equal.
-    private Expr located(Expr expression) {
+    private Expr withoutLocation(Expr expression) {
         if (VolatilityCheck.isVolatileItself(expression)) {
             level.isVolatile = true;
             return CanonicalExpressions.at(level.planning.newStamp(), expression);
@@ -119,7 +120,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
     }
 
     /// What stands behind a condition that decides is not looked at.
-    private Expr connected(Expr.Bool bool) {
+    private Expr foldAndOr(Expr.Bool bool) {
         boolean ending = bool.kind() == Expr.BoolKind.OR;
         var arguments = new ArrayList<Expr>(bool.arguments().size());
         for (var argument : bool.arguments()) {
@@ -150,7 +151,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
 
     /// Conditions that are known ahead decide which results are looked at at all: `CASE WHEN false
     /// THEN 1/0 END` is no error.
-    private Expr choice(Expr.Case choice) {
+    private Expr foldCase(Expr.Case choice) {
         var operand = optional(choice.operand());
         var whens = new ArrayList<Expr.When>();
         for (var when : choice.whens()) {

@@ -127,7 +127,7 @@ final class FastPath {
             Relation.Index primary,
             @Nullable Expr[] equal) {
         var inner = key instanceof Expr.Relabel label ? label.argument() : key;
-        if (!(inner instanceof Expr.Var column) || !isGiven(value)) {
+        if (!(inner instanceof Expr.Var column) || !isConstantOrParameter(value)) {
             return false;
         }
         for (int i = 0; i < equal.length; i++) {
@@ -146,10 +146,10 @@ final class FastPath {
 
     /// A constant or a parameter; calls around them are for the planner proper, which computes
     /// them.
-    private static boolean isGiven(Expr value) {
+    private static boolean isConstantOrParameter(Expr value) {
         return value instanceof Expr.Const
                 || value instanceof Expr.Param
-                || (value instanceof Expr.Relabel label && isGiven(label.argument()));
+                || (value instanceof Expr.Relabel label && isConstantOrParameter(label.argument()));
     }
 
     private Plan select(Relation.Index primary, List<Expr> keys, @Nullable Expr filter) {

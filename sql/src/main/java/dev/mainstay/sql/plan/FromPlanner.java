@@ -47,7 +47,7 @@ final class FromPlanner {
     /// Says that a step above locks the rows of these entries. Call it before [#plan].
     void lock(List<Integer> entries) {
         locked = entries;
-        level.keepsPartners = !entries.isEmpty();
+        level.keepsSemiJoinMatches = !entries.isEmpty();
     }
 
     /// How a locking step checks a row of `step` again. Call it after [#plan].
@@ -60,21 +60,21 @@ final class FromPlanner {
     /// @param top the number of first rows that count, or null for all
     PlanDraft plan(List<Expr> needed, List<Expr.SortKey> wanted, @Nullable Expr top) {
         needed.forEach(this::use);
-        long asked = 0;
+        long referenced = 0;
         for (int entry : locked) {
             use(RowLockPlanner.key(entry));
             use(RowLockPlanner.revision(entry));
-            asked |= level.bits(entry);
+            referenced |= level.bits(entry);
         }
         var reduced = new OuterJoinReduction(level).reduce(written, 0, List.of());
         use(reduced);
         for (var expression : needed) {
-            asked |= level.bits(expression);
+            referenced |= level.bits(expression);
         }
         for (long rest = level.bits(reduced); rest != 0; rest &= rest - 1) {
-            for (var column : new ScanPlanner(level).asked(level.entry(rest & -rest))) {
+            for (var column : new ScanPlanner(level).lateralReferences(level.entry(rest & -rest))) {
                 use(column);
-                asked |= level.bits(column);
+                referenced |= level.bits(column);
             }
         }
         for (int i = 0; i < level.placeholders().size(); i++) {
@@ -82,15 +82,17 @@ final class FromPlanner {
         }
         var tree =
                 new JoinRemoval(level)
-                        .reduce(OuterJoinReduction.withoutNulls(level, reduced, asked), asked);
+                        .reduce(
+                                OuterJoinReduction.withoutNulls(level, reduced, referenced),
+                                referenced);
         if (!locked.isEmpty()) {
             recheck = new RecheckPlanner(level, tree, locked);
             recheck.witnesses().forEach(this::use);
         }
         var graph = new JoinGraph(level, tree);
-        var gate = Simplifier.conjunction(graph.gates);
+        var gate = Simplifier.conjunction(graph.oneTimeFilters);
         if (gate instanceof Expr.Const && !gate.equals(Simplifier.TRUE)) {
-            return nothing();
+            return emptyResult();
         }
         if (graph.tables == 0) {
             var condition = gate.equals(Simplifier.TRUE) ? null : gate;
@@ -101,7 +103,7 @@ final class FromPlanner {
         var step = joined(graph, tree, wanted, top);
         return gate.equals(Simplifier.TRUE)
                 ? step
-                : step.with(new Plan.Gate(step.plan(), gate, step.plan().cost()));
+                : step.with(new Plan.OneTimeFilter(step.plan(), gate, step.plan().cost()));
     }
 
     private void use(JoinTree tree) {
@@ -134,7 +136,7 @@ final class FromPlanner {
     }
 
     /// No row, because a condition is never true.
-    private PlanDraft nothing() {
+    private PlanDraft emptyResult() {
         var columns = new ArrayList<Expr>();
         var nulls = new ArrayList<Expr>();
         for (var entry : used.values()) {
@@ -178,7 +180,7 @@ final class FromPlanner {
         Path best = null;
         double least = 0;
         for (var path : relation.paths) {
-            if (path.needs() != 0) {
+            if (path.requiredOuter() != 0) {
                 continue;
             }
             var cost = path.cost();

@@ -26,7 +26,7 @@ final class GroupingPlanner {
     private final List<Expr> keys = new ArrayList<>();
 
     /// The first place of each key.
-    private final Map<Expr, Integer> keyPlaces = new HashMap<>();
+    private final Map<Expr, Integer> keyPositions = new HashMap<>();
 
     private final List<Integer> equalities = new ArrayList<>();
     private final Set<Expr.AggregateCall> calls = new LinkedHashSet<>();
@@ -35,7 +35,7 @@ final class GroupingPlanner {
     /// expression that it was made of: a column of its own for each clause of GROUP BY.
     private final List<Expr> columns = new ArrayList<>();
 
-    private final Map<Integer, Integer> places = new HashMap<>();
+    private final Map<Integer, Integer> groupPositions = new HashMap<>();
     private final boolean hasSets;
 
     /// @param grouped the targets that clauses refer to, by their group number
@@ -46,16 +46,18 @@ final class GroupingPlanner {
         this.hasSets = query.groupingSets.size() > 1;
         for (var clause : query.groupBy) {
             var key = key(clause.group());
-            int place = hasSets ? -1 : keyPlaces.getOrDefault(key, -1);
-            if (place < 0) {
-                place = keys.size();
+            int position = hasSets ? -1 : keyPositions.getOrDefault(key, -1);
+            if (position < 0) {
+                position = keys.size();
                 keys.add(key);
-                keyPlaces.putIfAbsent(key, place);
+                keyPositions.putIfAbsent(key, position);
                 equalities.add(clause.equality());
                 columns.add(
-                        hasSets ? new Expr.Var(0, place + 1, key.type(), key.typmod(), 0, 0) : key);
+                        hasSets
+                                ? new Expr.Var(0, position + 1, key.type(), key.typmod(), 0, 0)
+                                : key);
             }
-            places.put(clause.group(), place);
+            groupPositions.put(clause.group(), position);
         }
     }
 
@@ -87,10 +89,10 @@ final class GroupingPlanner {
     /// Changes `targets` so that they speak of the groups.
     PlanDraft plan(PlanDraft input, List<Expr> targets, @Nullable Expr having) {
         for (int i = 0; i < targets.size(); i++) {
-            targets.set(i, shown(targets.get(i), query.targets.get(i).group()));
+            targets.set(i, overGroups(targets.get(i), query.targets.get(i).group()));
         }
-        grouped.replaceAll((group, target) -> shown(target, group));
-        var condition = having == null ? null : shown(having, 0);
+        grouped.replaceAll((group, target) -> overGroups(target, group));
+        var condition = having == null ? null : overGroups(having, 0);
         targets.forEach(this::collect);
         if (condition != null) {
             collect(condition);
@@ -137,13 +139,13 @@ final class GroupingPlanner {
         for (var groups : query.groupingSets) {
             var set = new TreeSet<Integer>();
             for (int group : groups) {
-                set.add(places.getOrDefault(group, 0));
+                set.add(groupPositions.getOrDefault(group, 0));
             }
             sets.add(new ArrayList<>(set));
         }
         if (sets.size() <= 1) {
             sets.clear();
-            sets.add(new ArrayList<>(new TreeSet<>(places.values())));
+            sets.add(new ArrayList<>(new TreeSet<>(groupPositions.values())));
         }
         for (int i = 0; i < keys.size(); i++) {
             if (equalities.get(i) == 0) {
@@ -158,19 +160,19 @@ final class GroupingPlanner {
     /// The expression over the groups' columns, as far as these differ from what they are made of.
     ///
     /// @param group of a target that is a key itself, or 0
-    private Expr shown(Expr expression, int group) {
+    private Expr overGroups(Expr expression, int group) {
         if (!hasSets) {
             return ExprTree.contains(expression, part -> part instanceof Expr.Grouping)
                     ? single(expression)
                     : expression;
         }
-        var own = places.get(group);
+        var own = groupPositions.get(group);
         if (own != null) {
             return columns.get(own);
         }
-        int place = keyPlaces.getOrDefault(expression, -1);
-        if (place >= 0) {
-            return columns.get(place);
+        int position = keyPositions.getOrDefault(expression, -1);
+        if (position >= 0) {
+            return columns.get(position);
         }
         return switch (expression) {
             case Expr.AggregateCall call -> call;
@@ -179,11 +181,12 @@ final class GroupingPlanner {
                 arguments.add(SET);
                 for (var argument : call.arguments()) {
                     arguments.add(
-                            new Expr.Const(Oids.INT4, -1, keyPlaces.getOrDefault(argument, -1), 0));
+                            new Expr.Const(
+                                    Oids.INT4, -1, keyPositions.getOrDefault(argument, -1), 0));
                 }
                 yield new Expr.Grouping(arguments, 0, 0);
             }
-            default -> ExprTree.map(expression, child -> shown(child, 0));
+            default -> ExprTree.map(expression, child -> overGroups(child, 0));
         };
     }
 
@@ -196,7 +199,7 @@ final class GroupingPlanner {
 
     /// Aggregates; and columns outside of them that are no keys: they depend on the keys.
     private void collect(Expr expression) {
-        if (hasSets ? columns.contains(expression) : keyPlaces.containsKey(expression)) {
+        if (hasSets ? columns.contains(expression) : keyPositions.containsKey(expression)) {
             return;
         }
         switch (expression) {
@@ -205,7 +208,7 @@ final class GroupingPlanner {
             }
             case Expr.Var column -> {
                 if (!column.equals(SET)) {
-                    keyPlaces.putIfAbsent(column, keys.size());
+                    keyPositions.putIfAbsent(column, keys.size());
                     keys.add(column);
                     columns.add(column);
                     equalities.add(0);

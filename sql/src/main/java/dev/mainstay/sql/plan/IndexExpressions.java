@@ -91,7 +91,7 @@ record IndexExpressions(
     }
 
     /// Whether all rows of the index fulfil the condition.
-    boolean isGiven(Clause clause) {
+    boolean implies(Clause clause) {
         return predicate != null
                 && PredicateImplication.follows(clause.expression, Simplifier.conjuncts(predicate));
     }

@@ -40,7 +40,7 @@ final class IndexMatcher {
         this.keys = index.expressions();
         this.clauses = clauses;
         for (var clause : clauses) {
-            if (index.isGiven(clause)) {
+            if (index.implies(clause)) {
                 exact.add(clause);
             }
         }
@@ -84,9 +84,9 @@ final class IndexMatcher {
     }
 
     /// Whether the column has one value; behind an `anyOf` that is a range of one.
-    private boolean equal(int place) {
+    private boolean equal(int position) {
         for (var clause : clauses) {
-            var match = match(clause, place);
+            var match = match(clause, position);
             if (match != null && match.strategy() == OperatorFamilies.EQUAL) {
                 note(clause, match);
                 if (anyOf == null) {
@@ -108,13 +108,13 @@ final class IndexMatcher {
         }
     }
 
-    private boolean elements(int place) {
+    private boolean elements(int position) {
         for (var clause : clauses) {
             if (clause.expression instanceof Expr.ScalarArrayCall call
                     && !call.isAll()
-                    && isKey(call.scalar(), place)
-                    && strategy(call.operator(), place) == OperatorFamilies.EQUAL
-                    && isGiven(call.array())) {
+                    && isKey(call.scalar(), position)
+                    && strategy(call.operator(), position) == OperatorFamilies.EQUAL
+                    && isKnownBeforeScan(call.array())) {
                 anyOf = IndexBoundValues.fitElements(call.array(), call.operator());
                 if (anyOf == null) {
                     continue;
@@ -127,16 +127,16 @@ final class IndexMatcher {
         return false;
     }
 
-    private void range(int place) {
+    private void range(int position) {
         for (var clause : clauses) {
             if (from != null && to != null) {
                 return;
             }
-            var match = match(clause, place);
+            var match = match(clause, position);
             if (match != null) {
                 range(clause, match);
             } else if (LikePrefix.isPattern(clause.expression)) {
-                prefix(clause, place);
+                prefix(clause, position);
             }
         }
     }
@@ -155,48 +155,48 @@ final class IndexMatcher {
         }
     }
 
-    private void prefix(Clause clause, int place) {
+    private void prefix(Clause clause, int position) {
         var call = (Expr.OperatorCall) clause.expression;
         var prefix = LikePrefix.prefix(call);
         if (prefix != null
                 && from == null
                 && to == null
-                && isKey(call.arguments().getFirst(), place)) {
+                && isKey(call.arguments().getFirst(), position)) {
             from = new Plan.Bound(LikePrefix.text(prefix), true);
-            var end = LikePrefix.behind(prefix);
+            var end = LikePrefix.upperBound(prefix);
             to = end == null ? null : new Plan.Bound(LikePrefix.text(end), false);
             bounding.add(clause);
         }
     }
 
-    private @Nullable Match match(Clause clause, int place) {
+    private @Nullable Match match(Clause clause, int position) {
         return switch (clause.expression) {
             case Expr.OperatorCall call
                     when call.kind() == OperatorForm.PLAIN && call.arguments().size() == 2 -> {
-                var found = match(call, place);
+                var found = match(call, position);
                 if (found == null) {
                     var commuted = OperatorFamilies.commuted(call);
-                    found = commuted == null ? null : match(commuted, place);
+                    found = commuted == null ? null : match(commuted, position);
                 }
                 yield found;
             }
-            case Expr.RowCompare rows -> first(rows, place);
+            case Expr.RowCompare rows -> first(rows, position);
             case Expr.Bool e when e.kind() == Expr.BoolKind.NOT ->
-                    isKey(e.arguments().getFirst(), place)
+                    isKey(e.arguments().getFirst(), position)
                             ? new Match(OperatorFamilies.EQUAL, Simplifier.FALSE, true)
                             : null;
             default ->
-                    clause.expression.type() == Oids.BOOL && isKey(clause.expression, place)
+                    clause.expression.type() == Oids.BOOL && isKey(clause.expression, position)
                             ? new Match(OperatorFamilies.EQUAL, Simplifier.TRUE, true)
                             : null;
         };
     }
 
-    private @Nullable Match match(Expr.OperatorCall call, int place) {
+    private @Nullable Match match(Expr.OperatorCall call, int position) {
         var key = call.arguments().getFirst();
         var value = call.arguments().getLast();
-        int strategy = strategy(call.operator(), place);
-        if (strategy == 0 || !isKey(key, place) || !isGiven(value)) {
+        int strategy = strategy(call.operator(), position);
+        if (strategy == 0 || !isKey(key, position) || !isKnownBeforeScan(value)) {
             return null;
         }
         var fitted =
@@ -207,12 +207,12 @@ final class IndexMatcher {
     }
 
     /// `(a, b) > (1, 2)` bounds a, not quite.
-    private @Nullable Match first(Expr.RowCompare rows, int place) {
+    private @Nullable Match first(Expr.RowCompare rows, int position) {
         var value = rows.right().getFirst();
-        if (!isKey(rows.left().getFirst(), place)
-                || !isGiven(value)
+        if (!isKey(rows.left().getFirst(), position)
+                || !isKnownBeforeScan(value)
                 || value.type() != rows.left().getFirst().type()
-                || strategy(rows.operators().getFirst(), place) == 0) {
+                || strategy(rows.operators().getFirst(), position) == 0) {
             return null;
         }
         boolean isLess =
@@ -224,18 +224,18 @@ final class IndexMatcher {
     }
 
     /// Whether the value is there before the table is read.
-    private boolean isGiven(Expr value) {
-        return !TableSets.meet(level.bits(value), table) && !VolatilityCheck.isVolatile(value);
+    private boolean isKnownBeforeScan(Expr value) {
+        return !TableSets.overlap(level.bits(value), table) && !VolatilityCheck.isVolatile(value);
     }
 
-    private int strategy(int operator, int place) {
-        var part = index.parts().get(place);
+    private int strategy(int operator, int position) {
+        var part = index.parts().get(position);
         return OperatorFamilies.strategy(
                 operator, OperatorFamilies.family(part.operatorClass(), part.type()));
     }
 
-    private boolean isKey(Expr expression, int place) {
-        var key = keys.get(place);
+    private boolean isKey(Expr expression, int position) {
+        var key = keys.get(position);
         return expression.equals(key)
                 || (expression instanceof Expr.Relabel label && label.argument().equals(key));
     }

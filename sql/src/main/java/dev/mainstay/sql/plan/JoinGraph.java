@@ -17,33 +17,34 @@ final class JoinGraph {
     final long tables;
 
     /// Conditions that are the same for all rows.
-    final List<Expr> gates = new ArrayList<>();
+    final List<Expr> oneTimeFilters = new ArrayList<>();
 
     private final Map<Long, List<Clause>> filters = new HashMap<>();
-    private final List<Clause> joining = new ArrayList<>();
+    private final List<Clause> joinClauses = new ArrayList<>();
 
     /// The tables of each region: the whole, then every side that an outer join can null.
     private final List<Long> regions = new ArrayList<>();
 
-    private final List<Mirror> mirrors = new ArrayList<>();
+    private final List<OuterEquality> outerEqualities = new ArrayList<>();
     private final Strictness strictness;
 
     /// An outer join's `outside = inside`: a constant outside is one inside as well.
-    private record Mirror(Expr outside, int region, Expr.OperatorCall condition, int inner) {}
+    private record OuterEquality(
+            Expr outside, int region, Expr.OperatorCall condition, int inner) {}
 
     /// @param all tables of a part of the tree
     /// @param inner those that inner joins tie together
     private record Part(long all, long inner) {}
 
     /// Where conditions stand: `below` is the join that they belong to, if it is an outer one.
-    private record Place(int region, long all, boolean isNullable) {}
+    private record ConditionScope(int region, long all, boolean isNullable) {}
 
     JoinGraph(QueryLevel level, JoinTree tree) {
         this.level = level;
         this.classes = new EquivalenceClasses(level);
         this.strictness = new Strictness(level);
         this.tables = visit(tree, region(tree), false).all();
-        mirrorConstants();
+        propagateConstants();
         for (var known : List.copyOf(classes.all())) {
             derive(known);
         }
@@ -53,8 +54,8 @@ final class JoinGraph {
         return filters.getOrDefault(table, List.of());
     }
 
-    List<Clause> joining() {
-        return joining;
+    List<Clause> joinClauses() {
+        return joinClauses;
     }
 
     private int region(JoinTree tree) {
@@ -73,9 +74,9 @@ final class JoinGraph {
                     all |= part.all();
                     tied |= part.inner();
                 }
-                var place = new Place(region, all, isNullable);
+                var scope = new ConditionScope(region, all, isNullable);
                 for (var condition : JoinTree.parts(inner.conditions())) {
-                    distribute(condition, place);
+                    distribute(condition, scope);
                 }
                 yield new Part(all, inner.items().size() > 1 ? all : tied);
             }
@@ -98,18 +99,18 @@ final class JoinGraph {
         long all = left.all() | right.all();
         long inner = left.inner() | right.inner();
         var join = new OuterJoin(tree.kind(), left.all(), right.all());
-        join.reduce(seen, strictness.needed(conditions), inner, outerJoins, level);
+        join.reduce(seen, strictness.nonNullableTables(conditions), inner, outerJoins, level);
         if (isSemi) {
             join.equalities = equalities(conditions, join);
-            var place = new Place(region, all, isNullable);
-            conditions.forEach(condition -> distribute(condition, place));
+            var scope = new ConditionScope(region, all, isNullable);
+            conditions.forEach(condition -> distribute(condition, scope));
         } else {
             for (var condition : conditions) {
                 distribute(condition, join, region, rightRegion);
             }
         }
         outerJoins.add(join);
-        join.givesNulls = tree.isNullable();
+        join.producesNulls = tree.isNullable();
         return new Part(all, inner);
     }
 
@@ -119,7 +120,7 @@ final class JoinGraph {
         var equalities = new ArrayList<Clause>();
         for (var condition : conditions) {
             var clause = new Clause(level, condition, join.left | join.right, 0, 0, null);
-            if (TableSets.contains(join.right, clause.seen)) {
+            if (TableSets.contains(join.right, clause.referenced)) {
                 continue;
             }
             if (!clause.joins(join.left, join.right)
@@ -134,21 +135,21 @@ final class JoinGraph {
     }
 
     /// A condition of WHERE or of an inner join.
-    private void distribute(Expr condition, Place place) {
+    private void distribute(Expr condition, ConditionScope scope) {
         long seen = level.bits(condition);
         if (seen == 0) {
             // Without FROM there is one row, and no table that could ask for each.
-            if (!place.isNullable()
-                    && (place.all() == 0 || !VolatilityCheck.isVolatile(condition))) {
-                gates.add(condition);
+            if (!scope.isNullable()
+                    && (scope.all() == 0 || !VolatilityCheck.isVolatile(condition))) {
+                oneTimeFilters.add(condition);
             } else {
                 // Outer joins in this place must not move above one around it, and take it along.
-                add(new Clause(level, condition, delay(place.all(), true).tables(), 0, 0, null));
+                add(new Clause(level, condition, delay(scope.all(), true).tables(), 0, 0, null));
             }
             return;
         }
         var delay = delay(seen, true);
-        if (delay.nullable() == 0 && classes.add(condition, place.region())) {
+        if (delay.nullable() == 0 && classes.add(condition, scope.region())) {
             return;
         }
         add(new Clause(level, condition, delay.tables(), 0, delay.nullable(), null));
@@ -159,23 +160,23 @@ final class JoinGraph {
         long seen = level.bits(condition);
         boolean isFull = join.kind == Query.JoinKind.FULL;
         if (seen != 0 && !isFull && TableSets.contains(join.right, seen)) {
-            distribute(condition, new Place(inside, join.right, true));
+            distribute(condition, new ConditionScope(inside, join.right, true));
             return;
         }
         var delay = delay(seen, false);
-        long tables = join.leastLeft | join.leastRight;
+        long tables = join.minLeft | join.minRight;
         long kept = isFull ? join.left | join.right : join.left;
         var clause = new Clause(level, condition, tables, kept, delay.nullable(), null);
-        joining.add(clause);
+        joinClauses.add(clause);
         // Asked below an outer join inside, it would turn rows into nulls, which it may accept.
         if (!isFull
-                && !TableSets.meet(delay.nullable(), join.right)
+                && !TableSets.overlap(delay.nullable(), join.right)
                 && clause.joins(join.left, join.right)
                 && OperatorFamilies.equalityFamily(((Expr.OperatorCall) condition).operator())
                         != 0) {
             boolean isLeftOutside = TableSets.contains(join.left, clause.left);
-            mirrors.add(
-                    new Mirror(
+            outerEqualities.add(
+                    new OuterEquality(
                             clause.operand(isLeftOutside ? 0 : 1),
                             outside,
                             (Expr.OperatorCall) condition,
@@ -195,17 +196,17 @@ final class JoinGraph {
             for (var join : outerJoins) {
                 boolean isFull = join.kind == Query.JoinKind.FULL;
                 if (join.kind == Query.JoinKind.SEMI
-                        || !(TableSets.meet(tables, join.leastRight)
-                                || (isFull && TableSets.meet(tables, join.leastLeft)))) {
+                        || !(TableSets.overlap(tables, join.minRight)
+                                || (isFull && TableSets.overlap(tables, join.minLeft)))) {
                     continue;
                 }
-                long needed = join.leastLeft | join.leastRight;
+                long needed = join.minLeft | join.minRight;
                 if (!TableSets.contains(tables, needed)) {
                     tables |= needed;
                     grows = true;
                 }
-                nullable |= join.leastRight | (isFull ? join.leastLeft : 0);
-                join.delaysUpper |= isFilter && !isFull && TableSets.meet(tables, join.leastLeft);
+                nullable |= join.minRight | (isFull ? join.minLeft : 0);
+                join.delaysUpper |= isFilter && !isFull && TableSets.overlap(tables, join.minLeft);
             }
         }
         return new Delay(tables, nullable & seen);
@@ -220,23 +221,23 @@ final class JoinGraph {
                             : new Clause(level, own, clause.tables, 0, 0, clause.source);
             filters.computeIfAbsent(clause.tables, _ -> new ArrayList<>()).add(filter);
         } else {
-            joining.add(clause);
+            joinClauses.add(clause);
         }
     }
 
-    private void mirrorConstants() {
+    private void propagateConstants() {
         boolean grows = true;
         while (grows) {
             grows = false;
-            for (var mirror : List.copyOf(mirrors)) {
+            for (var mirror : List.copyOf(outerEqualities)) {
                 var known = classes.constant(mirror.outside(), mirror.region());
                 if (known != null) {
-                    mirrors.remove(mirror);
+                    outerEqualities.remove(mirror);
                     grows = true;
                     var sides = mirror.condition().arguments();
                     boolean isFirst = sides.getFirst().equals(mirror.outside());
                     var inside = isFirst ? sides.getLast() : sides.getFirst();
-                    classes.mirror(mirror.condition(), inside, known, mirror.inner());
+                    classes.propagateConstant(mirror.condition(), inside, known, mirror.inner());
                 }
             }
         }
@@ -270,7 +271,7 @@ final class JoinGraph {
         if (seen == 0) {
             var simple = Simplifier.simplify(level.planning.context, condition);
             if (known.region == 0) {
-                gates.add(simple);
+                oneTimeFilters.add(simple);
             } else {
                 // Where a member is: the region as a whole may be joined only above its outer join.
                 add(new Clause(level, simple, someTables(known), 0, 0, known));
@@ -292,7 +293,7 @@ final class JoinGraph {
     List<Clause> between(long a, long b) {
         var found = new ArrayList<Clause>();
         long both = a | b;
-        for (var clause : joining) {
+        for (var clause : joinClauses) {
             if (TableSets.contains(both, clause.tables)
                     && !TableSets.contains(a, clause.tables)
                     && !TableSets.contains(b, clause.tables)) {
@@ -316,8 +317,8 @@ final class JoinGraph {
         for (var join : outerJoins) {
             boolean isExists = join.kind == Query.JoinKind.SEMI || join.kind == Query.JoinKind.ANTI;
             if (isExists
-                    && !join.givesNulls
-                    && TableSets.contains(tables, join.right | join.leastLeft)) {
+                    && !join.producesNulls
+                    && TableSets.contains(tables, join.right | join.minLeft)) {
                 hidden |= join.right;
             }
         }
@@ -325,11 +326,11 @@ final class JoinGraph {
     }
 
     /// Whether an anti-join of these has the right side's columns, all null.
-    boolean givesNulls(Path left, Path right) {
+    boolean producesNulls(Path left, Path right) {
         for (var join : outerJoins) {
-            if (join.givesNulls
-                    && TableSets.contains(left.tables(), join.leastLeft)
-                    && TableSets.contains(right.tables(), join.leastRight)) {
+            if (join.producesNulls
+                    && TableSets.contains(left.tables(), join.minLeft)
+                    && TableSets.contains(right.tables(), join.minRight)) {
                 return true;
             }
         }
@@ -337,9 +338,10 @@ final class JoinGraph {
     }
 
     /// Whether a condition ties these sides, so that joining them early makes sense.
-    boolean areTied(long a, long b) {
-        for (var clause : joining) {
-            if (TableSets.meet(clause.seen, a) && TableSets.meet(clause.seen, b)) {
+    boolean areConnected(long a, long b) {
+        for (var clause : joinClauses) {
+            if (TableSets.overlap(clause.referenced, a)
+                    && TableSets.overlap(clause.referenced, b)) {
                 return true;
             }
         }
@@ -347,8 +349,8 @@ final class JoinGraph {
             boolean isLeft = false;
             boolean isRight = false;
             for (var member : known.members) {
-                isLeft |= TableSets.meet(member.tables(), a);
-                isRight |= TableSets.meet(member.tables(), b);
+                isLeft |= TableSets.overlap(member.tables(), a);
+                isRight |= TableSets.overlap(member.tables(), b);
             }
             if (isLeft && isRight && known.constant() == null) {
                 return true;

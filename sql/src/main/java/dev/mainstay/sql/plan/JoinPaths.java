@@ -15,7 +15,7 @@ final class JoinPaths {
     private static final int PARAMETERIZED_TABLES_MAX = 16;
 
     /// Where rows are expected to be fewer than that, nobody should count on it.
-    private static final double FEWEST = 30;
+    private static final double LOOP_ROWS_MIN = 30;
 
     private final JoinGraph graph;
     private final JoinRules rules;
@@ -110,9 +110,9 @@ final class JoinPaths {
             return;
         }
         if (join != null && kind == Query.JoinKind.SEMI && !join.equalities.isEmpty()) {
-            once(result, left, right, join, clauses);
+            addUniqueInnerPaths(result, left, right, join, clauses);
         }
-        if (choice.isOnce()) {
+        if (choice.isUniqueInner()) {
             return;
         }
         var on = new ArrayList<Clause>();
@@ -128,7 +128,7 @@ final class JoinPaths {
     }
 
     /// The right side of a semi-join, each value once, joined in either direction.
-    private void once(
+    private void addUniqueInnerPaths(
             JoinRelation result,
             JoinRelation left,
             JoinRelation right,
@@ -138,7 +138,7 @@ final class JoinPaths {
         if (right.tables != join.right || input == null) {
             return;
         }
-        if (isOnce(input, join)) {
+        if (isAlreadyUnique(input, join)) {
             var task = task(Query.JoinKind.INNER, result, left, right, clauses, List.of());
             pair(task, left, right.paths);
             pair(task, right, left.paths);
@@ -149,7 +149,7 @@ final class JoinPaths {
         double rows = Math.max(1, Math.min(cost.rows(), distinct(join)));
         double total = cost.total() + work;
         var once =
-                new Path.Once(
+                new Path.Deduplicated(
                         input,
                         join.equalities,
                         new Plan.Cost(total, total + rows * Costs.TUPLE, rows, cost.width()));
@@ -161,7 +161,7 @@ final class JoinPaths {
     }
 
     /// Whether no two rows of the right side are equal in what is compared.
-    private static boolean isOnce(Path right, OuterJoin join) {
+    private static boolean isAlreadyUnique(Path right, OuterJoin join) {
         if (!(right instanceof Path.Scan scan)) {
             return false;
         }
@@ -174,10 +174,10 @@ final class JoinPaths {
 
     private double distinct(OuterJoin join) {
         double distinct = 1;
-        var contents = new ColumnEstimates(graph.level);
+        var estimates = new ColumnEstimates(graph.level);
         for (var equality : join.equalities) {
             int inside = TableSets.contains(join.right, equality.left) ? 0 : 1;
-            distinct *= contents.distinct(equality.operand(inside));
+            distinct *= estimates.distinct(equality.operand(inside));
         }
         return distinct;
     }
@@ -185,11 +185,11 @@ final class JoinPaths {
     private void pair(Task task, JoinRelation looping, List<Path> inners) {
         for (var outer : looping.paths) {
             for (var inner : inners) {
-                if (TableSets.meet(outer.needs(), inner.tables())) {
+                if (TableSets.overlap(outer.requiredOuter(), inner.tables())) {
                     continue;
                 }
                 loop(task, outer, inner);
-                if (!TableSets.meet(inner.needs(), outer.tables())) {
+                if (!TableSets.overlap(inner.requiredOuter(), outer.tables())) {
                     hash(task, outer, inner);
                 }
             }
@@ -199,8 +199,8 @@ final class JoinPaths {
     private void hash(Task task, JoinRelation probing, JoinRelation hashed) {
         for (var outer : probing.paths) {
             for (var inner : hashed.paths) {
-                if (!TableSets.meet(outer.needs(), inner.tables())
-                        && !TableSets.meet(inner.needs(), outer.tables())) {
+                if (!TableSets.overlap(outer.requiredOuter(), inner.tables())
+                        && !TableSets.overlap(inner.requiredOuter(), outer.tables())) {
                     hash(task, outer, inner);
                 }
             }
@@ -208,70 +208,80 @@ final class JoinPaths {
     }
 
     /// Whether a join that still needs other tables' rows can be of use.
-    private boolean isSensible(Task task, Path left, Path right, long needs) {
-        if (needs != 0
+    private boolean isUsefulParameterization(Task task, Path left, Path right, long requiredOuter) {
+        if (requiredOuter != 0
                 && Long.bitCount(graph.tables) > PARAMETERIZED_TABLES_MAX
                 && task.result().cheapest() != null) {
             return false;
         }
-        return needs == 0
-                || TableSets.contains(task.sources(), needs)
-                || TableSets.meet(right.needs(), left.tables())
-                || isLateral(left, needs)
-                || isLateral(right, needs);
+        return requiredOuter == 0
+                || TableSets.contains(task.sources(), requiredOuter)
+                || TableSets.overlap(right.requiredOuter(), left.tables())
+                || isLateral(left, requiredOuter)
+                || isLateral(right, requiredOuter);
     }
 
-    private static boolean isLateral(Path path, long needs) {
+    private static boolean isLateral(Path path, long requiredOuter) {
         return switch (path) {
-            case Path.Scan scan -> scan.handed().isEmpty() && TableSets.meet(scan.needs(), needs);
+            case Path.Scan scan ->
+                    scan.joinClauses().isEmpty()
+                            && TableSets.overlap(scan.requiredOuter(), requiredOuter);
             case Path.Join join ->
-                    TableSets.meet(join.needs(), needs)
-                            && (isLateral(join.left(), needs) || isLateral(join.right(), needs));
-            case Path.Kept kept -> isLateral(kept.input(), needs);
+                    TableSets.overlap(join.requiredOuter(), requiredOuter)
+                            && (isLateral(join.left(), requiredOuter)
+                                    || isLateral(join.right(), requiredOuter));
+            case Path.Materialized kept -> isLateral(kept.input(), requiredOuter);
             default -> false;
         };
     }
 
     private void loop(Task task, Path left, Path right) {
-        long needs = (left.needs() | right.needs()) & ~left.tables();
+        long requiredOuter = (left.requiredOuter() | right.requiredOuter()) & ~left.tables();
         boolean isFull = task.kind() == Query.JoinKind.FULL;
-        if (!isSensible(task, left, right, needs)
-                || TableSets.meet(right.needs(), graph.hidden(left.tables()))
-                || (isFull && (task.keys() > 0 || TableSets.meet(right.needs(), left.tables())))) {
+        if (!isUsefulParameterization(task, left, right, requiredOuter)
+                || TableSets.overlap(right.requiredOuter(), graph.hidden(left.tables()))
+                || (isFull
+                        && (task.keys() > 0
+                                || TableSets.overlap(right.requiredOuter(), left.tables())))) {
             return;
         }
-        var on = right.applied().isEmpty() ? task.on() : open(task.on(), left, right);
+        var on = right.applied().isEmpty() ? task.on() : unenforced(task.on(), left, right);
         double condition =
                 on.size() == task.on().size() ? task.onCost() : Costs.of(BaseTable.expressions(on));
-        var inner = TableSets.meet(right.needs(), left.tables()) ? right : kept(left, right);
+        var inner =
+                TableSets.overlap(right.requiredOuter(), left.tables())
+                        ? right
+                        : materialized(left, right);
         double outerRows = Math.max(1, left.cost().rows());
         double again =
-                inner instanceof Path.Kept
+                inner instanceof Path.Materialized
                         ? inner.cost().rows() * Costs.OPERATOR
                         : inner.cost().total();
         double innerRows = Math.max(1, inner.cost().rows());
-        if (task.keys() > 0 && !isSingle(left) && !TableSets.meet(right.needs(), left.tables())) {
+        if (task.keys() > 0
+                && !isSingle(left)
+                && !TableSets.overlap(right.requiredOuter(), left.tables())) {
             // A hash table costs little more, and does not suffer if there are more rows.
-            outerRows = Math.max(FEWEST, outerRows);
-            innerRows = Math.max(FEWEST, innerRows);
+            outerRows = Math.max(LOOP_ROWS_MIN, outerRows);
+            innerRows = Math.max(LOOP_ROWS_MIN, innerRows);
         }
         double pairs = outerRows * innerRows;
         boolean endsEarly =
                 task.kind() == Query.JoinKind.SEMI || task.kind() == Query.JoinKind.ANTI;
-        double looked = endsEarly ? 0.5 : 1;
+        double scannedFraction = endsEarly ? 0.5 : 1;
         double total =
                 left.cost().total()
-                        + inner.cost().total() * looked
-                        + (outerRows - 1) * again * looked
-                        + pairs * looked * (condition + Costs.TUPLE)
+                        + inner.cost().total() * scannedFraction
+                        + (outerRows - 1) * again * scannedFraction
+                        + pairs * scannedFraction * (condition + Costs.TUPLE)
                         + penalty("enable_nestloop");
         // A full join ends with its unmatched right rows, whose left columns are NULL.
         var order = isFull ? List.<Path.Order>of() : left.order();
-        join(task, left, inner, false, on, needs, left.cost().startup(), total, order);
+        join(task, left, inner, false, on, requiredOuter, left.cost().startup(), total, order);
     }
 
     /// Conditions that do not hold already.
-    private static List<Clause> open(List<Clause> clauses, Path left, Path right) {
+    private static List<Clause> unenforced(List<Clause> clauses, Path left, Path right) {
         var open = new ArrayList<Clause>(clauses.size());
         for (var clause : clauses) {
             boolean holds = false;
@@ -281,7 +291,7 @@ final class JoinPaths {
                         clause.source == null
                                 ? clause.equals(other)
                                 : clause.source.equals(other.source)
-                                        && other.ties(left.tables())
+                                        && other.hasOperandIn(left.tables())
                                         && clause.joins(left.tables(), right.tables());
             }
             if (!holds) {
@@ -302,25 +312,25 @@ final class JoinPaths {
 
     /// The right side, kept if running it again would cost more than that. The left side may well
     /// have more rows than expected.
-    private static Path kept(Path left, Path right) {
+    private static Path materialized(Path left, Path right) {
         boolean isCheap =
                 right instanceof Path.Scan scan
-                        && scan.table().ready != null
-                        && (scan.table().ready.plan() instanceof Plan.CteScan
-                                || scan.table().ready.plan() instanceof Plan.ValuesScan);
+                        && scan.table().subPlan != null
+                        && (scan.table().subPlan.plan() instanceof Plan.CteScan
+                                || scan.table().subPlan.plan() instanceof Plan.ValuesScan);
         if (isSingle(left) || isCheap) {
             return right;
         }
         var cost = right.cost();
         double total = cost.total() + 2 * Costs.OPERATOR * cost.rows();
-        return new Path.Kept(
+        return new Path.Materialized(
                 right, new Plan.Cost(cost.startup(), total, cost.rows(), cost.width()));
     }
 
     private void hash(Task task, Path left, Path right) {
-        long needs = left.needs() | right.needs();
+        long requiredOuter = left.requiredOuter() | right.requiredOuter();
         int keys = task.keys();
-        if (keys == 0 || !isSensible(task, left, right, needs)) {
+        if (keys == 0 || !isUsefulParameterization(task, left, right, requiredOuter)) {
             return;
         }
         double startup =
@@ -334,7 +344,7 @@ final class JoinPaths {
                         + left.cost().rows() * Costs.OPERATOR * keys
                         + task.result().rows * (Costs.TUPLE + task.restCost())
                         + penalty("enable_hashjoin");
-        join(task, left, right, true, task.on(), needs, startup, total, List.of());
+        join(task, left, right, true, task.on(), requiredOuter, startup, total, List.of());
     }
 
     static boolean isHashable(Clause clause, long left, long right) {
@@ -350,15 +360,15 @@ final class JoinPaths {
             Path right,
             boolean isHash,
             List<Clause> on,
-            long needs,
+            long requiredOuter,
             double startup,
             double total,
             List<Path.Order> order) {
-        if (PathPruning.isBeaten(task.result().paths, startup, total, needs, order)) {
+        if (PathPruning.isDominated(task.result().paths, startup, total, requiredOuter, order)) {
             return;
         }
         List<Clause> applied = List.of();
-        if (needs != 0) {
+        if (requiredOuter != 0) {
             applied = new ArrayList<>(left.applied());
             applied.addAll(right.applied());
         }
@@ -378,7 +388,7 @@ final class JoinPaths {
                         on,
                         task.filters(),
                         left.tables() | right.tables(),
-                        needs,
+                        requiredOuter,
                         cost,
                         order,
                         applied));

@@ -20,7 +20,8 @@ final class JoinRelation {
     Path cheapest() {
         Path best = null;
         for (var path : paths) {
-            if (path.needs() == 0 && (best == null || path.cost().total() < best.cost().total())) {
+            if (path.requiredOuter() == 0
+                    && (best == null || path.cost().total() < best.cost().total())) {
                 best = path;
             }
         }

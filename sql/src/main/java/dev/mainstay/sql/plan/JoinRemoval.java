@@ -35,7 +35,7 @@ final class JoinRemoval {
             case JoinTree.Outer outer -> {
                 if (outer.kind() == Query.JoinKind.LEFT
                         && outer.right() instanceof JoinTree.Leaf leaf
-                        && !TableSets.meet(asked, level.bits(leaf))
+                        && !TableSets.overlap(asked, level.bits(leaf))
                         && isUnique(leaf.entry(), JoinTree.parts(outer.conditions()))) {
                     yield reduce(outer.left(), asked);
                 }
@@ -74,11 +74,11 @@ final class JoinRemoval {
                             != 0;
             if (isEquality
                     && clause.left == table.bit
-                    && !TableSets.meet(clause.right, table.bit)) {
+                    && !TableSets.overlap(clause.right, table.bit)) {
                 compared.add(clause.operand(0));
             } else if (isEquality
                     && clause.right == table.bit
-                    && !TableSets.meet(clause.left, table.bit)) {
+                    && !TableSets.overlap(clause.left, table.bit)) {
                 compared.add(clause.operand(1));
             }
         }

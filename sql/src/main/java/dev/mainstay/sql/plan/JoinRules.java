@@ -16,8 +16,8 @@ final class JoinRules {
 
     /// @param join that is carried out here, or null for an inner join
     /// @param isReversed whether its left side is the second one
-    /// @param isOnce whether the right side of a semi-join is made unique, for an inner join
-    record Choice(@Nullable OuterJoin join, boolean isReversed, boolean isOnce) {}
+    /// @param isUniqueInner whether the right side of a semi-join is made unique, for an inner join
+    record Choice(@Nullable OuterJoin join, boolean isReversed, boolean isUniqueInner) {}
 
     private static final Choice INNER = new Choice(null, false, false);
 
@@ -26,7 +26,7 @@ final class JoinRules {
         Choice choice = null;
         boolean mustBeLeft = false;
         for (var join : joins) {
-            if (join.kind == Query.JoinKind.FULL && isTorn(join, a, b)) {
+            if (join.kind == Query.JoinKind.FULL && splitsFullJoin(join, a, b)) {
                 return null;
             }
             if (!concerns(join, a, b)) {
@@ -38,11 +38,11 @@ final class JoinRules {
                     return null;
                 }
                 choice = match;
-            } else if (!(TableSets.meet(a, join.leastRight)
-                    && TableSets.meet(b, join.leastRight))) {
+            } else if (!(TableSets.overlap(a, join.minRight)
+                    && TableSets.overlap(b, join.minRight))) {
                 // The right side is being joined with a stranger: fine only below a left join
                 // that keeps it in step.
-                if (join.kind != Query.JoinKind.LEFT || TableSets.meet(a | b, join.leastLeft)) {
+                if (join.kind != Query.JoinKind.LEFT || TableSets.overlap(a | b, join.minLeft)) {
                     return null;
                 }
                 mustBeLeft = true;
@@ -58,13 +58,13 @@ final class JoinRules {
     }
 
     /// Nothing may come between the sides of a full join.
-    private static boolean isTorn(OuterJoin join, long a, long b) {
+    private static boolean splitsFullJoin(OuterJoin join, long a, long b) {
         long whole = join.left | join.right;
         long both = a | b;
         boolean isInside =
                 TableSets.contains(join.left, both) || TableSets.contains(join.right, both);
         boolean isHere = (a == join.left && b == join.right) || (a == join.right && b == join.left);
-        return TableSets.meet(both, whole)
+        return TableSets.overlap(both, whole)
                 && !isInside
                 && !isHere
                 && !isDone(join, a)
@@ -74,7 +74,7 @@ final class JoinRules {
     /// Whether the outer join is not yet done, nor out of reach.
     private static boolean concerns(OuterJoin join, long a, long b) {
         long both = a | b;
-        if (!TableSets.meet(join.leastRight, both) || TableSets.contains(join.leastRight, both)) {
+        if (!TableSets.overlap(join.minRight, both) || TableSets.contains(join.minRight, both)) {
             return false;
         }
         if (isDone(join, a) || isDone(join, b)) {
@@ -84,7 +84,7 @@ final class JoinRules {
     }
 
     private static boolean isDone(OuterJoin join, long side) {
-        return TableSets.contains(side, join.leastLeft | join.leastRight);
+        return TableSets.contains(side, join.minLeft | join.minRight);
     }
 
     /// The right side was made unique and joined already.
@@ -93,10 +93,10 @@ final class JoinRules {
     }
 
     private static @Nullable Choice match(OuterJoin join, long a, long b) {
-        if (TableSets.contains(a, join.leastLeft) && TableSets.contains(b, join.leastRight)) {
+        if (TableSets.contains(a, join.minLeft) && TableSets.contains(b, join.minRight)) {
             return new Choice(join, false, false);
         }
-        if (TableSets.contains(b, join.leastLeft) && TableSets.contains(a, join.leastRight)) {
+        if (TableSets.contains(b, join.minLeft) && TableSets.contains(a, join.minRight)) {
             return new Choice(join, true, false);
         }
         if (join.kind == Query.JoinKind.SEMI && !join.equalities.isEmpty()) {
@@ -111,11 +111,11 @@ final class JoinRules {
     }
 
     /// Whether an outer join ties these two, though no condition may.
-    boolean areTied(long a, long b) {
+    boolean areConnected(long a, long b) {
         for (var join : joins) {
-            if ((TableSets.contains(a, join.leastLeft) && TableSets.contains(b, join.leastRight))
-                    || (TableSets.contains(b, join.leastLeft)
-                            && TableSets.contains(a, join.leastRight))) {
+            if ((TableSets.contains(a, join.minLeft) && TableSets.contains(b, join.minRight))
+                    || (TableSets.contains(b, join.minLeft)
+                            && TableSets.contains(a, join.minRight))) {
                 return true;
             }
         }
@@ -127,9 +127,9 @@ final class JoinRules {
     long sources(long tables, long all) {
         long sources = 0;
         for (var join : joins) {
-            if (TableSets.meet(tables, join.leastRight)
-                    && !TableSets.meet(tables, join.leastLeft)) {
-                sources |= all & ~join.leastRight;
+            if (TableSets.overlap(tables, join.minRight)
+                    && !TableSets.overlap(tables, join.minLeft)) {
+                sources |= all & ~join.minRight;
             }
         }
         return sources;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// many.
 final class JoinSearch {
 
-    private static final int MOST_FOR_ALL_ORDERS = 9;
+    private static final int EXHAUSTIVE_TABLES_MAX = 9;
 
     private final JoinGraph graph;
     private final JoinRules rules;
@@ -29,7 +29,7 @@ final class JoinSearch {
             relations.put(table.tables, table);
         }
         JoinRelation found = null;
-        if (tables.size() <= MOST_FOR_ALL_ORDERS) {
+        if (tables.size() <= EXHAUSTIVE_TABLES_MAX) {
             found = allOrders(tables);
         } else {
             found = greedy(tables);
@@ -55,21 +55,21 @@ final class JoinSearch {
         return levels.getLast().isEmpty() ? null : levels.getLast().getFirst();
     }
 
-    /// @param isDesperate whether to join also what nothing ties
+    /// @param allowsCrossJoins whether to join also what nothing ties
     private void level(
             List<List<JoinRelation>> levels,
             int size,
             List<JoinRelation> made,
-            boolean isDesperate) {
+            boolean allowsCrossJoins) {
         for (int left = 1; left <= size / 2; left++) {
             for (var a : levels.get(left - 1)) {
                 for (var b : levels.get(size - left - 1)) {
                     boolean isTwice = left * 2 == size && a.tables >= b.tables;
-                    if (!isTwice && !TableSets.meet(a.tables, b.tables)) {
-                        boolean isTied =
-                                graph.areTied(a.tables, b.tables)
-                                        || rules.areTied(a.tables, b.tables);
-                        if (isTied || isDesperate || (left == 1 && isLoose(a, b))) {
+                    if (!isTwice && !TableSets.overlap(a.tables, b.tables)) {
+                        boolean isConnected =
+                                graph.areConnected(a.tables, b.tables)
+                                        || rules.areConnected(a.tables, b.tables);
+                        if (isConnected || allowsCrossJoins || (left == 1 && isUnconnected(a, b))) {
                             var joined = join(a, b);
                             if (joined != null && !made.contains(joined)) {
                                 made.add(joined);
@@ -82,13 +82,13 @@ final class JoinSearch {
     }
 
     /// Whether one of them has no tie with anything else.
-    private boolean isLoose(JoinRelation a, JoinRelation b) {
-        return isLoose(a.tables) || isLoose(b.tables);
+    private boolean isUnconnected(JoinRelation a, JoinRelation b) {
+        return isUnconnected(a.tables) || isUnconnected(b.tables);
     }
 
-    private boolean isLoose(long tables) {
+    private boolean isUnconnected(long tables) {
         long others = graph.tables & ~tables;
-        return !graph.areTied(tables, others) && !rules.areTied(tables, others);
+        return !graph.areConnected(tables, others) && !rules.areConnected(tables, others);
     }
 
     private @Nullable JoinRelation join(JoinRelation a, JoinRelation b) {
@@ -143,10 +143,10 @@ final class JoinSearch {
     }
 
     private @Nullable JoinRelation better(
-            @Nullable JoinRelation best, JoinRelation a, JoinRelation b, boolean isDesperate) {
-        if (!isDesperate
-                && !graph.areTied(a.tables, b.tables)
-                && !rules.areTied(a.tables, b.tables)) {
+            @Nullable JoinRelation best, JoinRelation a, JoinRelation b, boolean allowsCrossJoins) {
+        if (!allowsCrossJoins
+                && !graph.areConnected(a.tables, b.tables)
+                && !rules.areConnected(a.tables, b.tables)) {
             return best;
         }
         var known = relations.get(a.tables | b.tables);

@@ -123,8 +123,8 @@ final class JoinTreeBuilder {
         boolean isInside =
                 around != null
                         && around.scope().equals(scope)
-                        && LateralChecks.looksOutOf(lateral, around.join());
-        return isInside || LateralChecks.looksOutOfOwnJoin(lateral);
+                        && LateralChecks.referencesOutside(lateral, around.join());
+        return isInside || LateralChecks.referencesOutsideOwnJoin(lateral);
     }
 
     private JoinTree merge(int entry, Query query, NameScope around, boolean isNullable) {

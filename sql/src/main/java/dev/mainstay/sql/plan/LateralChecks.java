@@ -13,21 +13,21 @@ final class LateralChecks {
     private LateralChecks() {}
 
     /// Whether it names a table outside of `join`, an outer join in which it stands.
-    static boolean looksOutOf(Query lateral, Query.FromItem.Join join) {
-        return names(lateral, entry -> !has(join, entry));
+    static boolean referencesOutside(Query lateral, Query.FromItem.Join join) {
+        return references(lateral, entry -> !has(join, entry));
     }
 
     /// Whether its FROM has an outer join, and names a table of the query around there or in an
     /// item whose columns may get there.
-    static boolean looksOutOfOwnJoin(Query lateral) {
+    static boolean referencesOutsideOwnJoin(Query lateral) {
         var from = new Query();
         from.range.addAll(lateral.range);
         from.from = lateral.from.stream().flatMap(LateralChecks::outerJoins).toList();
-        return hasOuterJoin(lateral) && names(from, _ -> true);
+        return hasOuterJoin(lateral) && references(from, _ -> true);
     }
 
     /// @param entries of the query around
-    private static boolean names(Query lateral, IntPredicate entries) {
+    private static boolean references(Query lateral, IntPredicate entries) {
         boolean[] isNamed = {false};
         QueryWalk.all(
                 lateral,

@@ -42,7 +42,7 @@ final class LikePrefix {
 
     /// The only text that a regular expression fits, if it is as plain as those that psql makes of
     /// names: `^(orders)$`. Null for all others, and for other operators.
-    static @Nullable String only(Expr.OperatorCall call) {
+    static @Nullable String exactMatch(Expr.OperatorCall call) {
         if (!(call.arguments().getLast() instanceof Expr.Const known)
                 || !(known.value() instanceof String pattern)
                 || !BuiltInOperators.get(call.operator()).name().equals("~")
@@ -60,7 +60,7 @@ final class LikePrefix {
 
     /// The smallest text that is greater than all with this prefix, by code points; null if there
     /// is none.
-    static @Nullable String behind(String prefix) {
+    static @Nullable String upperBound(String prefix) {
         for (int end = prefix.length(); end > 0; ) {
             int last = prefix.codePointBefore(end);
             int start = end - Character.charCount(last);

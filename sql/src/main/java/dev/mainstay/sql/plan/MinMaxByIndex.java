@@ -25,12 +25,12 @@ final class MinMaxByIndex {
 
     private final QueryLevel level;
     private final Query query;
-    private final ExpressionPreprocessor preparer;
+    private final ExpressionPreprocessor preprocessor;
 
-    MinMaxByIndex(QueryLevel level, ExpressionPreprocessor preparer) {
+    MinMaxByIndex(QueryLevel level, ExpressionPreprocessor preprocessor) {
         this.level = level;
         this.query = level.scope.query;
-        this.preparer = preparer;
+        this.preprocessor = preprocessor;
     }
 
     private static Map<Integer, Integer> sorting() {
@@ -67,7 +67,7 @@ final class MinMaxByIndex {
         }
         var values = new HashMap<Expr, Expr>();
         for (int i = 0; i < calls.size(); i++) {
-            values.put(preparer.apply(calls.get(i)), value(calls.get(i), steps.get(i)));
+            values.put(preprocessor.apply(calls.get(i)), value(calls.get(i), steps.get(i)));
         }
         return values;
     }
@@ -106,7 +106,7 @@ final class MinMaxByIndex {
         var inner =
                 new QueryLevel(level.planning, level, ordered(call, sorting), level.scope.parent);
         var step = Planner.plan(inner);
-        return inner.isIndependent() && !hasSort(step.plan()) ? step : null;
+        return inner.isUncorrelated() && !hasSort(step.plan()) ? step : null;
     }
 
     private Query ordered(Expr.AggregateCall call, int sorting) {

@@ -44,7 +44,7 @@ final class ModifyPlanner {
         }
         for (var check : query.viewChecks) {
             var condition = source.preparer.apply(check.condition());
-            var stored = new Stored(RowLayout.EMPTY).apply(condition);
+            var stored = new ReturningResolver(RowLayout.EMPTY).apply(condition);
             viewChecks.add(new Query.ViewCheck(check.view(), stored));
         }
         var plan =
@@ -67,7 +67,7 @@ final class ModifyPlanner {
             }
         }
         var rows = source.plan(values, List.of(), null).project(values, level.planning.costs);
-        var stored = new Stored(RowLayout.EMPTY);
+        var stored = new ReturningResolver(RowLayout.EMPTY);
         return new Plan.Modify(
                 query.command,
                 table,
@@ -93,7 +93,7 @@ final class ModifyPlanner {
             }
         }
         var needed = new ArrayList<>(values);
-        returning.forEach(expression -> others(expression, needed));
+        returning.forEach(expression -> collectOtherColumns(expression, needed));
         source.lock(List.of(entry));
         var rows = source.plan(needed, List.of(), null);
         return new Plan.Modify(
@@ -103,11 +103,11 @@ final class ModifyPlanner {
                 rows.plan(),
                 updated.stream().mapToInt(Integer::intValue).toArray(),
                 rows.resolver().all(values),
-                rows.layout().place(RowLockPlanner.key(entry)),
+                rows.layout().indexOf(RowLockPlanner.key(entry)),
                 RowRuleReader.read(table, level.planning.context).with(viewChecks),
                 source.recheck(rows),
                 null,
-                new Stored(rows.layout()).all(returning),
+                new ReturningResolver(rows.layout()).all(returning),
                 rows.plan().cost());
     }
 
@@ -137,7 +137,7 @@ final class ModifyPlanner {
         }
         var all = new ArrayList<>(old);
         all.addAll(values);
-        returning.forEach(expression -> others(expression, all));
+        returning.forEach(expression -> collectOtherColumns(expression, all));
         var rows = source.plan(all, List.of(), null).project(all, level.planning.costs);
         return new Plan.Modify(
                 query.command,
@@ -150,7 +150,7 @@ final class ModifyPlanner {
                 RowRuleReader.read(table, level.planning.context),
                 null,
                 null,
-                new Stored(rows.layout()).all(returning),
+                new ReturningResolver(rows.layout()).all(returning),
                 rows.plan().cost());
     }
 
@@ -188,7 +188,7 @@ final class ModifyPlanner {
                 rows.plan(),
                 new int[0],
                 List.of(),
-                rows.layout().place(RowLockPlanner.key(entry)),
+                rows.layout().indexOf(RowLockPlanner.key(entry)),
                 RowRuleReader.read(table, level.planning.context),
                 source.recheck(rows),
                 null,
@@ -202,24 +202,24 @@ final class ModifyPlanner {
     }
 
     /// Columns of other tables in RETURNING.
-    private void others(Expr expression, List<Expr> needed) {
+    private void collectOtherColumns(Expr expression, List<Expr> needed) {
         if (expression instanceof Expr.Var column) {
             if (column.entry() != entry) {
                 needed.add(column);
             }
         } else {
-            ExprTree.each(expression, child -> others(child, needed));
+            ExprTree.each(expression, child -> collectOtherColumns(child, needed));
         }
     }
 
-    private Plan.Conflict conflict(Query.OnConflict conflict, ExpressionPreprocessor preparer) {
+    private Plan.Conflict conflict(Query.OnConflict conflict, ExpressionPreprocessor preprocessor) {
         var updated = new ArrayList<Integer>();
         var values = new ArrayList<Expr>();
         for (var target : conflict.assignments()) {
             updated.add(target.attribute());
-            values.add(proposed(preparer.apply(target.expression()), conflict.excludedEntry()));
+            values.add(proposed(preprocessor.apply(target.expression()), conflict.excludedEntry()));
         }
-        var where = preparer.optional(conflict.where());
+        var where = preprocessor.optional(conflict.where());
         return new Plan.Conflict(
                 new ArbiterIndexes(level.planning.context, table).of(conflict),
                 conflict.isUpdate(),
@@ -257,11 +257,11 @@ final class ModifyPlanner {
     }
 
     /// RETURNING sees the written row as input 0, the plan's row as input 1.
-    private final class Stored {
+    private final class ReturningResolver {
 
         private final RowLayout below;
 
-        Stored(RowLayout below) {
+        ReturningResolver(RowLayout below) {
             this.below = below;
         }
 
@@ -273,7 +273,7 @@ final class ModifyPlanner {
             if (expression instanceof Expr.Var column) {
                 return column.entry() == entry
                         ? stored(column, 0)
-                        : new Expr.Slot(1, below.place(column), column.type(), column.typmod());
+                        : new Expr.Slot(1, below.indexOf(column), column.type(), column.typmod());
             }
             return ExprTree.map(expression, this::apply);
         }

@@ -15,9 +15,9 @@ final class OuterJoin {
     final long right;
 
     /// Those that the join cannot do without.
-    long leastLeft;
+    long minLeft;
 
-    long leastRight;
+    long minRight;
 
     /// Whether the condition is never true for a left row that another outer join made of nulls.
     boolean isStrict;
@@ -26,7 +26,7 @@ final class OuterJoin {
     boolean delaysUpper;
 
     /// An anti-join that was an outer one, whose right columns are still asked for.
-    boolean givesNulls;
+    boolean producesNulls;
 
     /// For SEMI: the right operands, if the whole condition is a list of equalities; else empty.
     List<Clause> equalities = List.of();
@@ -35,8 +35,8 @@ final class OuterJoin {
         this.kind = kind;
         this.left = left;
         this.right = right;
-        this.leastLeft = left;
-        this.leastRight = right;
+        this.minLeft = left;
+        this.minRight = right;
     }
 
     /// Reduces what must be joined first to what the condition and the joins below ask for.
@@ -45,46 +45,46 @@ final class OuterJoin {
     /// @param strict tables without which the condition is not true
     /// @param inner tables below that are joined by inner joins
     void reduce(long seen, long strict, long inner, List<OuterJoin> below, QueryLevel level) {
-        isStrict = TableSets.meet(strict, left);
+        isStrict = TableSets.overlap(strict, left);
         if (kind == Query.JoinKind.FULL) {
             isStrict = false;
             return;
         }
-        leastLeft = seen & left;
-        leastRight = (seen | inner) & right;
+        minLeft = seen & left;
+        minRight = (seen | inner) & right;
         for (var other : below) {
             reduce(seen, strict, other);
         }
         for (var placeholder : level.placeholders()) {
             if (TableSets.contains(right, placeholder.tables())) {
-                leastRight |= placeholder.tables();
+                minRight |= placeholder.tables();
             }
         }
-        leastLeft = leastLeft == 0 ? left : leastLeft;
-        leastRight = leastRight == 0 ? right : leastRight;
+        minLeft = minLeft == 0 ? left : minLeft;
+        minRight = minRight == 0 ? right : minRight;
     }
 
     private void reduce(long seen, long strict, OuterJoin other) {
         long whole = other.left | other.right;
         if (other.kind == Query.JoinKind.FULL) {
-            leastLeft |= TableSets.meet(left, whole) ? whole : 0;
-            leastRight |= TableSets.meet(right, whole) ? whole : 0;
+            minLeft |= TableSets.overlap(left, whole) ? whole : 0;
+            minRight |= TableSets.overlap(right, whole) ? whole : 0;
             return;
         }
         boolean isExists = kind != Query.JoinKind.LEFT;
-        if (TableSets.meet(left, other.right)
-                && TableSets.meet(seen, other.right)
-                && (isExists || !TableSets.meet(strict, other.leastRight))) {
-            leastLeft |= whole;
+        if (TableSets.overlap(left, other.right)
+                && TableSets.overlap(seen, other.right)
+                && (isExists || !TableSets.overlap(strict, other.minRight))) {
+            minLeft |= whole;
         }
-        if (TableSets.meet(right, other.right)
-                && (TableSets.meet(seen, other.right)
-                        || !TableSets.meet(seen, other.leastLeft)
+        if (TableSets.overlap(right, other.right)
+                && (TableSets.overlap(seen, other.right)
+                        || !TableSets.overlap(seen, other.minLeft)
                         || isExists
                         || other.kind != Query.JoinKind.LEFT
                         || !other.isStrict
                         || other.delaysUpper)) {
-            leastRight |= whole;
+            minRight |= whole;
         }
     }
 }

@@ -48,7 +48,7 @@ final class OuterJoinReduction {
                         withoutNulls(level, outer.left(), all | inside(level, outer.right())),
                         withoutNulls(level, outer.right(), all | inside(level, outer.left())),
                         outer.conditions(),
-                        outer.isNullable() && TableSets.meet(asked, level.bits(outer.right())));
+                        outer.isNullable() && TableSets.overlap(asked, level.bits(outer.right())));
             }
         };
     }
@@ -112,7 +112,7 @@ final class OuterJoinReduction {
 
     private JoinTree inner(JoinTree.Inner inner, long present, List<Expr> absent) {
         var conditions = JoinTree.parts(inner.conditions());
-        long needed = present | strictness.needed(conditions);
+        long needed = present | strictness.nonNullableTables(conditions);
         var nulls = new ArrayList<>(absent);
         for (var condition : conditions) {
             if (condition instanceof Expr.NullTest test && !test.isNot() && !test.isRow()) {
@@ -138,8 +138,8 @@ final class OuterJoinReduction {
     private JoinTree outer(JoinTree.Outer outer, long present, List<Expr> absent) {
         var left = outer.left();
         var right = outer.right();
-        boolean needsLeft = TableSets.meet(present, level.bits(left));
-        boolean needsRight = TableSets.meet(present, level.bits(right));
+        boolean needsLeft = TableSets.overlap(present, level.bits(left));
+        boolean needsRight = TableSets.overlap(present, level.bits(right));
         return switch (outer.kind()) {
             case FULL -> {
                 if (needsLeft && needsRight) {
@@ -157,14 +157,14 @@ final class OuterJoinReduction {
                             ? inner(joined(outer), present, absent)
                             : left(outer, left, right, present, absent);
             case SEMI -> {
-                long needed = strictness.needed(JoinTree.parts(outer.conditions()));
+                long needed = strictness.nonNullableTables(JoinTree.parts(outer.conditions()));
                 yield with(
                         outer,
                         reduce(left, present | needed, absent),
                         reduce(right, needed, List.of()));
             }
             default -> {
-                long needed = strictness.needed(JoinTree.parts(outer.conditions()));
+                long needed = strictness.nonNullableTables(JoinTree.parts(outer.conditions()));
                 yield with(outer, reduce(left, present, absent), reduce(right, needed, List.of()));
             }
         };
@@ -182,7 +182,7 @@ final class OuterJoinReduction {
     private JoinTree left(
             JoinTree.Outer outer, JoinTree left, JoinTree right, long present, List<Expr> absent) {
         var conditions = JoinTree.parts(outer.conditions());
-        long needed = strictness.needed(conditions);
+        long needed = strictness.nonNullableTables(conditions);
         var reducedLeft = reduce(left, present, absent);
         var reducedRight = reduce(right, needed, List.of());
         boolean isAnti = false;
@@ -216,7 +216,7 @@ final class OuterJoinReduction {
     private boolean needsValue(List<Expr> conditions, Expr.Var column) {
         for (var condition : conditions) {
             if (condition instanceof Expr.OperatorCall call
-                    && strictness.withValue(call) != 0
+                    && strictness.strictTables(call) != 0
                     && call.arguments().contains(column)) {
                 return true;
             }

@@ -12,14 +12,15 @@ sealed interface Path {
     long tables();
 
     /// Tables whose present row it must be handed; a loop over them runs it again for each.
-    long needs();
+    long requiredOuter();
 
     /// Of one run.
     Plan.Cost cost();
 
     List<Order> order();
 
-    /// Conditions on tables of [#needs] that hold already, because the values were handed down.
+    /// Conditions on tables of [#requiredOuter] that hold already, because the values were handed
+    /// down.
     List<Clause> applied();
 
     /// One key of an order; `expression` stands for all that are equal to it.
@@ -29,8 +30,8 @@ sealed interface Path {
     record Scan(
             BaseTable table,
             @org.jspecify.annotations.Nullable IndexUse use,
-            List<Clause> handed,
-            long needs,
+            List<Clause> joinClauses,
+            long requiredOuter,
             Plan.Cost cost,
             List<Order> order)
             implements Path {
@@ -41,7 +42,7 @@ sealed interface Path {
 
         @Override
         public List<Clause> applied() {
-            return handed;
+            return joinClauses;
         }
     }
 
@@ -49,7 +50,7 @@ sealed interface Path {
     ///
     /// @param mayOverlap whether a row can be in two of them; then each gives the row's key too
     /// @param filters that the parts do not check
-    record Branches(
+    record IndexOr(
             BaseTable table,
             List<Path> parts,
             boolean mayOverlap,
@@ -62,7 +63,7 @@ sealed interface Path {
         }
 
         @Override
-        public long needs() {
+        public long requiredOuter() {
             return 0;
         }
 
@@ -86,22 +87,22 @@ sealed interface Path {
             List<Clause> on,
             List<Clause> filters,
             long tables,
-            long needs,
+            long requiredOuter,
             Plan.Cost cost,
             List<Order> order,
             List<Clause> applied)
             implements Path {}
 
     /// Keeps the rows, for a loop that reads them again.
-    record Kept(Path input, Plan.Cost cost) implements Path {
+    record Materialized(Path input, Plan.Cost cost) implements Path {
         @Override
         public long tables() {
             return input.tables();
         }
 
         @Override
-        public long needs() {
-            return input.needs();
+        public long requiredOuter() {
+            return input.requiredOuter();
         }
 
         @Override
@@ -117,15 +118,15 @@ sealed interface Path {
 
     /// Each combination of the right operands of these equalities once: makes a semi-join an
     /// ordinary one.
-    record Once(Path input, List<Clause> equalities, Plan.Cost cost) implements Path {
+    record Deduplicated(Path input, List<Clause> equalities, Plan.Cost cost) implements Path {
         @Override
         public long tables() {
             return input.tables();
         }
 
         @Override
-        public long needs() {
-            return input.needs();
+        public long requiredOuter() {
+            return input.requiredOuter();
         }
 
         @Override

@@ -35,7 +35,7 @@ final class PathBuilder {
         final long tables;
         final RowLayout row;
         final @Nullable Loop outer;
-        final Map<Expr, Expr.Param> handed = new HashMap<>();
+        final Map<Expr, Expr.Param> parameters = new HashMap<>();
         final List<Plan.Assign> assigns = new ArrayList<>();
 
         Loop(long tables, RowLayout row, @Nullable Loop outer) {
@@ -61,11 +61,11 @@ final class PathBuilder {
         long tables = level.bits(column);
         for (var loop = from; loop != null; loop = loop.outer) {
             if (TableSets.contains(loop.tables, tables)) {
-                var known = loop.handed.get(column);
+                var known = loop.parameters.get(column);
                 if (known == null) {
                     int number = level.planning.newParameter();
                     known = new Expr.Param(number, true, column.type(), column.typmod(), 0);
-                    loop.handed.put(column, known);
+                    loop.parameters.put(column, known);
                     loop.assigns.add(new Plan.Assign(number, loop.value(column)));
                 }
                 return known;
@@ -89,7 +89,7 @@ final class PathBuilder {
     /// Whether one of the loops has it in its row.
     private static boolean isColumn(Expr column, @Nullable Loop from) {
         for (var loop = from; loop != null; loop = loop.outer) {
-            if (loop.row.place(column) >= 0) {
+            if (loop.row.indexOf(column) >= 0) {
                 return true;
             }
         }
@@ -100,13 +100,13 @@ final class PathBuilder {
         var step =
                 switch (path) {
                     case Path.Scan scan -> scan(scan);
-                    case Path.Branches branches -> branches(branches);
+                    case Path.IndexOr branches -> branches(branches);
                     case Path.Join join -> join.isHash() ? hash(join) : loop(join);
-                    case Path.Kept kept -> {
+                    case Path.Materialized kept -> {
                         var input = build(kept.input());
                         yield input.with(new Plan.Materialize(input.plan(), kept.cost()));
                     }
-                    case Path.Once once -> once(once);
+                    case Path.Deduplicated once -> deduplicate(once);
                 };
         return level.placeholders().isEmpty() ? step : computed(step, visible(path));
     }
@@ -114,9 +114,9 @@ final class PathBuilder {
     /// Tables whose columns the rows have.
     private long visible(Path path) {
         return switch (path) {
-            case Path.Scan _, Path.Branches _ -> path.tables();
-            case Path.Kept kept -> visible(kept.input());
-            case Path.Once once -> visible(once.input());
+            case Path.Scan _, Path.IndexOr _ -> path.tables();
+            case Path.Materialized kept -> visible(kept.input());
+            case Path.Deduplicated once -> visible(once.input());
             case Path.Join join ->
                     isLeftOnly(join)
                             ? visible(join.left())
@@ -125,7 +125,7 @@ final class PathBuilder {
     }
 
     private Query.JoinKind kind(Path.Join join) {
-        return join.kind() == Query.JoinKind.SEMI && level.keepsPartners
+        return join.kind() == Query.JoinKind.SEMI && level.keepsSemiJoinMatches
                 ? Query.JoinKind.SEMI_WITH_PARTNER
                 : join.kind();
     }
@@ -133,7 +133,7 @@ final class PathBuilder {
     private boolean isLeftOnly(Path.Join join) {
         return kind(join) == Query.JoinKind.SEMI
                 || (join.kind() == Query.JoinKind.ANTI
-                        && !graph.givesNulls(join.left(), join.right()));
+                        && !graph.producesNulls(join.left(), join.right()));
     }
 
     /// Adds the columns that have to be computed as soon as these tables are joined.
@@ -142,7 +142,7 @@ final class PathBuilder {
         var expressions = new ArrayList<Expr>();
         for (var placeholder : level.placeholders()) {
             if (TableSets.contains(tables, placeholder.tables())
-                    && step.layout().place(placeholder.column()) < 0) {
+                    && step.layout().indexOf(placeholder.column()) < 0) {
                 columns.add(placeholder.column());
                 expressions.add(placeholder.expression());
             }
@@ -166,10 +166,10 @@ final class PathBuilder {
         var table = path.table();
         var layout = new RowLayout(table.columns);
         if (table.relation == null) {
-            return ready(path, layout);
+            return subPlanScan(path, layout);
         }
         var conditions = new ArrayList<>(table.filters);
-        conditions.addAll(path.handed());
+        conditions.addAll(path.joinClauses());
         if (SystemTableEstimates.isComputed(table.relation)) {
             return new PlanDraft(system(path, table.relation, conditions), layout, List.of());
         }
@@ -188,7 +188,7 @@ final class PathBuilder {
                 List.of());
     }
 
-    private PlanDraft branches(Path.Branches path) {
+    private PlanDraft branches(Path.IndexOr path) {
         var steps = path.parts().stream().map(this::build).toList();
         var layout = steps.getFirst().layout();
         Plan plan =
@@ -272,21 +272,21 @@ final class PathBuilder {
         var expressions = new ArrayList<Expr>(clauses.size());
         var later = new ArrayList<Expr>();
         for (var clause : clauses) {
-            boolean isDear =
+            boolean isExpensive =
                     ExprTree.contains(clause.expression, part -> part instanceof Expr.SubPlan);
-            (isDear ? later : expressions).add(resolver.apply(clause.expression));
+            (isExpensive ? later : expressions).add(resolver.apply(clause.expression));
         }
         expressions.addAll(later);
         return Simplifier.conjunction(expressions);
     }
 
     /// A subquery or function: its own plan, with a filter on it, and whole rows made of columns.
-    private PlanDraft ready(Path.Scan path, RowLayout layout) {
+    private PlanDraft subPlanScan(Path.Scan path, RowLayout layout) {
         var table = path.table();
-        var step = java.util.Objects.requireNonNull(table.ready);
+        var step = java.util.Objects.requireNonNull(table.subPlan);
         var alone = new ArrayList<Plan.Assign>();
-        for (var value : table.handed) {
-            if (!hand(value)) {
+        for (var value : table.lateralParameters) {
+            if (!assignInLoop(value)) {
                 alone.add(value);
             }
         }
@@ -313,10 +313,10 @@ final class PathBuilder {
     }
 
     /// Fills a parameter that a lateral subquery was planned with; false if that takes no row.
-    private boolean hand(Plan.Assign value) {
+    private boolean assignInLoop(Plan.Assign value) {
         long tables = level.bits(value.value());
         for (var loop = around; loop != null; loop = loop.outer) {
-            if (TableSets.meet(loop.tables, tables)) {
+            if (TableSets.overlap(loop.tables, tables)) {
                 loop.assigns.add(new Plan.Assign(value.number(), loop.value(value.value())));
                 return true;
             }
@@ -402,7 +402,7 @@ final class PathBuilder {
     }
 
     /// The compared columns are the keys; the others come from any row.
-    private PlanDraft once(Path.Once path) {
+    private PlanDraft deduplicate(Path.Deduplicated path) {
         var input = build(path.input());
         var keys = new ArrayList<Expr>();
         var equalities = new ArrayList<Integer>();

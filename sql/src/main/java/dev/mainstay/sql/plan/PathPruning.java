@@ -5,7 +5,7 @@ import java.util.List;
 /// Drops ways that are no better than another one in anything.
 final class PathPruning {
 
-    private static final double NEARLY = 1.01;
+    private static final double FUZZ_FACTOR = 1.01;
 
     private PathPruning() {}
 
@@ -21,12 +21,16 @@ final class PathPruning {
     }
 
     /// Whether a way with these costs, to the same rows as the others, need not be made at all.
-    static boolean isBeaten(
-            List<Path> paths, double startup, double total, long needs, List<Path.Order> order) {
+    static boolean isDominated(
+            List<Path> paths,
+            double startup,
+            double total,
+            long requiredOuter,
+            List<Path.Order> order) {
         for (var other : paths) {
-            if (other.cost().total() <= total * NEARLY
-                    && other.cost().startup() <= startup * NEARLY
-                    && TableSets.contains(needs, other.needs())
+            if (other.cost().total() <= total * FUZZ_FACTOR
+                    && other.cost().startup() <= startup * FUZZ_FACTOR
+                    && TableSets.contains(requiredOuter, other.requiredOuter())
                     && SortOrders.satisfies(other.order(), order)) {
                 return true;
             }
@@ -49,15 +53,15 @@ final class PathPruning {
     private static boolean isWorse(Path path, Path other, boolean isLater) {
         var cost = path.cost();
         var least = other.cost();
-        return TableSets.contains(path.needs(), other.needs())
-                && least.total() <= cost.total() * NEARLY
-                && least.startup() <= cost.startup() * NEARLY
-                && least.rows() <= cost.rows() * NEARLY
+        return TableSets.contains(path.requiredOuter(), other.requiredOuter())
+                && least.total() <= cost.total() * FUZZ_FACTOR
+                && least.startup() <= cost.startup() * FUZZ_FACTOR
+                && least.rows() <= cost.rows() * FUZZ_FACTOR
                 && SortOrders.satisfies(other.order(), path.order())
                 && (isLater
-                        || least.total() * NEARLY < cost.total()
-                        || least.startup() * NEARLY < cost.startup()
+                        || least.total() * FUZZ_FACTOR < cost.total()
+                        || least.startup() * FUZZ_FACTOR < cost.startup()
                         || !SortOrders.satisfies(path.order(), other.order())
-                        || path.needs() != other.needs());
+                        || path.requiredOuter() != other.requiredOuter());
     }
 }

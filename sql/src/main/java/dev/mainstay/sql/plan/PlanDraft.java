@@ -99,7 +99,7 @@ record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
 
     /// The calls that return sets, have not run, and whose arguments are ready.
     private void collectSets(Expr expression, List<Expr> calls) {
-        if (layout.place(expression) >= 0 || !hasSet(expression)) {
+        if (layout.indexOf(expression) >= 0 || !hasSet(expression)) {
             return;
         }
         int before = calls.size();
@@ -107,7 +107,7 @@ record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
         if (calls.size() == before && isSet(expression) && !calls.contains(expression)) {
             boolean isReady = true;
             for (var argument : ((Expr.FunctionCall) expression).arguments()) {
-                isReady &= !hasSet(argument) || layout.place(argument) >= 0;
+                isReady &= !hasSet(argument) || layout.indexOf(argument) >= 0;
             }
             if (isReady) {
                 calls.add(expression);

@@ -43,7 +43,7 @@ final class Pushdown {
 
     /// A condition must drop whole partitions and whole sets of duplicates, or none of them.
     private boolean canTake(PushedCondition condition) {
-        if (condition.isAbout(
+        if (condition.references(
                 results,
                 column ->
                         PlanDraft.hasSet(column)
@@ -72,7 +72,7 @@ final class Pushdown {
                 }
             }
         }
-        return !condition.isAbout(results, column -> !keys.contains(column));
+        return !condition.references(results, column -> !keys.contains(column));
     }
 
     /// Moves conditions on groups before the grouping where they speak of the keys alone.

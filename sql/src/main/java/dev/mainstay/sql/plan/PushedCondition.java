@@ -60,7 +60,7 @@ final class PushedCondition {
     }
 
     /// Whether one of the result's columns that it speaks of is what `test` looks for.
-    boolean isAbout(List<? extends Expr> results, java.util.function.Predicate<Expr> test) {
+    boolean references(List<? extends Expr> results, java.util.function.Predicate<Expr> test) {
         return ExprTree.contains(
                 condition,
                 part ->

@@ -50,7 +50,7 @@ final class QueryLevel {
     boolean isVolatile;
 
     /// Whether semi-joins keep the columns of their partner, because a [Recheck] needs them.
-    boolean keepsPartners;
+    boolean keepsSemiJoinMatches;
 
     /// A range entry, and where its own expressions belong.
     record Member(RangeEntry entry, NameScope scope) {}
@@ -135,11 +135,11 @@ final class QueryLevel {
     private Expr joined(Expr.Var column) {
         var member = member(column.entry());
         var expressions = ((RangeEntry.Join) member.entry()).expressions();
-        var preparer = new ExpressionPreprocessor(this, member.scope());
+        var preprocessor = new ExpressionPreprocessor(this, member.scope());
         return column.attribute() > 0
-                ? preparer.apply(expressions.get(column.attribute() - 1))
+                ? preprocessor.apply(expressions.get(column.attribute() - 1))
                 : new Expr.Row(
-                        column.type(), preparer.all(expressions), member.entry().columns(), 0);
+                        column.type(), preprocessor.all(expressions), member.entry().columns(), 0);
     }
 
     private Expr merged(Expr.Var column) {
@@ -147,7 +147,7 @@ final class QueryLevel {
         if (source == null) {
             throw new IllegalStateException("not merged: " + column);
         }
-        var preparer = new ExpressionPreprocessor(this, source.scope());
+        var preprocessor = new ExpressionPreprocessor(this, source.scope());
         var results = new ArrayList<Expr>();
         for (var target : source.scope().query.targets) {
             if (!target.isJunk()) {
@@ -156,10 +156,10 @@ final class QueryLevel {
         }
         var expression =
                 column.attribute() > 0
-                        ? preparer.apply(results.get(column.attribute() - 1))
+                        ? preprocessor.apply(results.get(column.attribute() - 1))
                         : new Expr.Row(
                                 column.type(),
-                                preparer.all(results),
+                                preprocessor.all(results),
                                 member(column.entry()).entry().columns(),
                                 0);
         return source.isNullable() ? nullable(expression, source.tree()) : expression;
@@ -178,7 +178,7 @@ final class QueryLevel {
         boolean isNullToo =
                 keepsColumns()
                         ? expression instanceof Expr.Var
-                        : TableSets.meet(new Strictness(this).withValue(expression), tables);
+                        : TableSets.overlap(new Strictness(this).strictTables(expression), tables);
         if (isNullToo) {
             return expression;
         }
@@ -241,8 +241,9 @@ final class QueryLevel {
         int place = tables.indexOf(entry);
         if (place < 0) {
             place = tables.size();
-            if (place >= TableSets.MOST) {
-                throw SqlException.unsupported("a join of more than " + TableSets.MOST + " tables");
+            if (place >= TableSets.TABLES_MAX) {
+                throw SqlException.unsupported(
+                        "a join of more than " + TableSets.TABLES_MAX + " tables");
             }
             tables.add(entry);
         }
@@ -328,7 +329,7 @@ final class QueryLevel {
     }
 
     /// Whether the plan gives the same whenever it runs in one execution of the statement.
-    boolean isIndependent() {
+    boolean isUncorrelated() {
         return outer.isEmpty();
     }
 

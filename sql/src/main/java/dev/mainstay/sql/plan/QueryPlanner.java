@@ -57,9 +57,9 @@ final class QueryPlanner {
     }
 
     private void prepareLimit() {
-        var preparer = new ExpressionPreprocessor(level, level.scope);
-        limit = preparer.optional(query.limit);
-        offset = preparer.optional(query.offset);
+        var preprocessor = new ExpressionPreprocessor(level, level.scope);
+        limit = preprocessor.optional(query.limit);
+        offset = preprocessor.optional(query.offset);
     }
 
     /// Whether there is a row at all; what is in it does not matter.
@@ -80,16 +80,16 @@ final class QueryPlanner {
         return new FromPlanner(level).plan(List.of(), List.of(), null).project(List.of(), costs);
     }
 
-    private List<Expr> targets(ExpressionPreprocessor preparer) {
+    private List<Expr> targets(ExpressionPreprocessor preprocessor) {
         var targets = new ArrayList<Expr>(query.targets.size());
-        int place = 0;
+        int position = 0;
         for (var target : query.targets) {
-            boolean isWanted = target.isJunk() || isWanted(target, place);
-            place += target.isJunk() ? 0 : 1;
+            boolean isWanted = target.isJunk() || isWanted(target, position);
+            position += target.isJunk() ? 0 : 1;
             var written = target.expression();
             var expression =
                     isWanted
-                            ? preparer.apply(written)
+                            ? preprocessor.apply(written)
                             : new Expr.Const(written.type(), written.typmod(), null, 0);
             targets.add(expression);
             if (target.group() != 0) {
@@ -100,9 +100,9 @@ final class QueryPlanner {
     }
 
     /// Whether anybody looks at the column, or would notice that it is not computed.
-    private boolean isWanted(Query.Target target, int place) {
+    private boolean isWanted(Query.Target target, int position) {
         if (level.wanted == null
-                || level.wanted.contains(place)
+                || level.wanted.contains(position)
                 || target.group() != 0
                 || !query.distinct.isEmpty()) {
             return true;
@@ -278,7 +278,7 @@ final class QueryPlanner {
         int[] columns = new int[keys.size()];
         var equalities = new ArrayList<Integer>();
         for (int i = 0; i < columns.length; i++) {
-            columns[i] = step.layout().place(keys.get(i).expression());
+            columns[i] = step.layout().indexOf(keys.get(i).expression());
             equalities.add(keys.get(i).equality());
         }
         var cost = costs.unique(step.plan().cost(), columns.length);

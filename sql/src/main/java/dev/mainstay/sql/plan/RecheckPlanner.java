@@ -190,7 +190,7 @@ final class RecheckPlanner {
     private List<Recheck.Computed> placeholders(long tables) {
         var computed = new ArrayList<Recheck.Computed>();
         for (var placeholder : within(tables)) {
-            int place = layout.place(placeholder.column());
+            int place = layout.indexOf(placeholder.column());
             if (place >= 0 && ready.add(placeholder.column())) {
                 computed.add(new Recheck.Computed(place, resolved(placeholder.expression())));
             }

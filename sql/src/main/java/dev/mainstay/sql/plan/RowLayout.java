@@ -12,16 +12,16 @@ final class RowLayout {
     static final RowLayout EMPTY = new RowLayout(List.of());
 
     private final List<Expr> columns;
-    private final Map<Expr, Integer> places;
+    private final Map<Expr, Integer> positions;
     private final boolean hasComputed;
 
     RowLayout(List<Expr> columns) {
         this.columns = columns;
-        places = HashMap.newHashMap(columns.size());
+        positions = HashMap.newHashMap(columns.size());
         boolean computed = false;
         for (int i = 0; i < columns.size(); i++) {
             var column = columns.get(i);
-            places.putIfAbsent(column, i);
+            positions.putIfAbsent(column, i);
             computed |= !(column instanceof Expr.Var);
         }
         hasComputed = computed;
@@ -36,11 +36,11 @@ final class RowLayout {
     }
 
     /// The place of a column that holds exactly this expression's value, or -1.
-    int place(Expr expression) {
+    int indexOf(Expr expression) {
         if (!hasComputed && !(expression instanceof Expr.Var)) {
             return -1;
         }
-        return places.getOrDefault(expression, -1);
+        return positions.getOrDefault(expression, -1);
     }
 
     RowLayout with(List<? extends Expr> more) {

@@ -37,7 +37,7 @@ final class RowLockPlanner {
     }
 
     /// Whether the query has a locking clause at any depth.
-    static boolean areIn(Query query) {
+    static boolean hasLockingClause(Query query) {
         boolean[] isFound = {false};
         QueryWalk.all(
                 query,
@@ -57,7 +57,7 @@ final class RowLockPlanner {
     /// once. A second run would skip the rows that the statement has changed since, and `LIMIT 1
     /// FOR UPDATE` would then choose a further row.
     static Plan runOnce(QueryLevel subquery, Plan plan) {
-        return subquery.isIndependent() && areIn(subquery.scope.query)
+        return subquery.isUncorrelated() && hasLockingClause(subquery.scope.query)
                 ? new Plan.Materialize(plan, plan.cost())
                 : plan;
     }
@@ -86,7 +86,7 @@ final class RowLockPlanner {
             locks.add(
                     new Plan.Lock(
                             level.planning.relation(table.relation()),
-                            step.layout().place(key(entry)),
+                            step.layout().indexOf(key(entry)),
                             mark.strength(),
                             mark.waiting()));
         });

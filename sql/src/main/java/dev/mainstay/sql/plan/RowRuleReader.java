@@ -39,7 +39,7 @@ public final class RowRuleReader {
                 checks.put(constraint.oid(), row(table, context.read(table, text, Oids.BOOL, -1)));
             }
         }
-        var indexes = new LinkedHashMap<Integer, Plan.Keys>();
+        var indexes = new LinkedHashMap<Integer, Plan.IndexRule>();
         for (var index : table.indexes()) {
             var keys = keys(table, index, context);
             if (keys != null) {
@@ -62,7 +62,7 @@ public final class RowRuleReader {
         return checks;
     }
 
-    private static Plan.@Nullable Keys keys(
+    private static Plan.@Nullable IndexRule keys(
             Relation table, Relation.Index index, PlanContext context) {
         var predicate = index.predicate();
         boolean isPlain = predicate == null;
@@ -74,7 +74,7 @@ public final class RowRuleReader {
         }
         return isPlain
                 ? null
-                : new Plan.Keys(
+                : new Plan.IndexRule(
                         parts,
                         predicate == null
                                 ? null

@@ -25,7 +25,7 @@ final class ScanPlanner {
     }
 
     /// What an entry asks of the others, as LATERAL allows.
-    List<Expr> asked(int entry) {
+    List<Expr> lateralReferences(int entry) {
         var member = level.member(entry);
         var asked = new ArrayList<Expr>();
         switch (member.entry()) {
@@ -33,7 +33,7 @@ final class ScanPlanner {
             case RangeEntry.Subquery source ->
                     QueryWalk.all(
                             source.query(),
-                            (node, depth) -> ask(node, member.scope(), depth, asked));
+                            (node, depth) -> collectReference(node, member.scope(), depth, asked));
             case RangeEntry.Function source ->
                     source.calls().forEach(call -> asked.addAll(columns(entry, call)));
             case RangeEntry.Values source ->
@@ -46,12 +46,13 @@ final class ScanPlanner {
     private List<Expr> columns(int entry, Expr expression) {
         var columns = new ArrayList<Expr>();
         var scope = level.member(entry).scope();
-        QueryWalk.expression(expression, (node, depth) -> ask(node, scope, depth - 1, columns));
+        QueryWalk.expression(
+                expression, (node, depth) -> collectReference(node, scope, depth - 1, columns));
         return columns;
     }
 
     /// @param depth of the query in which the node stands, below one that stands in `scope`
-    private void ask(Expr node, NameScope scope, int depth, List<Expr> asked) {
+    private void collectReference(Expr node, NameScope scope, int depth, List<Expr> asked) {
         if (node instanceof Expr.Var column && column.levelsUp() > depth) {
             var owner = scope.up(column.levelsUp() - depth - 1);
             if (owner.level == level) {
@@ -75,7 +76,7 @@ final class ScanPlanner {
             var relation = level.planning.relation(source.relation());
             return new BaseTable(level, entry, columns, filters, relation, null, List.of());
         }
-        var handed = new ArrayList<Plan.Assign>();
+        var parameters = new ArrayList<Plan.Assign>();
         var pushed = new LinkedHashMap<Clause, PushedCondition>();
         boolean isBarrier = level.isBarrier(entry);
         for (var clause : filters) {
@@ -84,30 +85,33 @@ final class ScanPlanner {
                 pushed.put(clause, PushedCondition.of(clause.expression, entry));
             }
         }
-        var plan = plan(entry, columns, List.copyOf(pushed.values()), handed);
+        var plan = plan(entry, columns, List.copyOf(pushed.values()), parameters);
         var rest = new ArrayList<>(filters);
         rest.removeIf(clause -> pushed.containsKey(clause) && pushed.get(clause).isTaken);
         var step = new PlanDraft(plan, layout(entry, columns), List.of());
-        return new BaseTable(level, entry, columns, rest, null, step, handed);
+        return new BaseTable(level, entry, columns, rest, null, step, parameters);
     }
 
     private Plan plan(
-            int entry, List<Expr> columns, List<PushedCondition> pushed, List<Plan.Assign> handed) {
+            int entry,
+            List<Expr> columns,
+            List<PushedCondition> pushed,
+            List<Plan.Assign> parameters) {
         return switch (level.member(entry).entry()) {
             case RangeEntry.Subquery source -> {
                 var inner = new QueryLevel(level.planning, level, source.query(), scope(entry));
                 inner.pushed = pushed;
-                inner.wanted = places(columns);
+                inner.wanted = positions(columns);
                 if (source.isLateral()
                         && TableReferences.of(source.query(), scope(entry)).isVolatile()) {
                     // It runs anew for each row outside, though only an unread column names that.
-                    asked(entry).forEach(column -> inner.parameter(level, column));
+                    lateralReferences(entry).forEach(column -> inner.parameter(level, column));
                 }
-                yield subquery(inner, handed);
+                yield subquery(inner, parameters);
             }
             case RangeEntry.Function source -> {
                 int width = source.types().size();
-                var calls = given(entry, source.calls(), handed);
+                var calls = parameterize(entry, source.calls(), parameters);
                 var cost = new Plan.Cost(0, 10, 100, 8 * width);
                 yield new Plan.FunctionScan(
                         source.alias(),
@@ -122,14 +126,14 @@ final class ScanPlanner {
             case RangeEntry.Values source -> {
                 var rows = new ArrayList<List<Expr>>(source.rows().size());
                 for (var row : source.rows()) {
-                    rows.add(given(entry, row, handed));
+                    rows.add(parameterize(entry, row, parameters));
                 }
                 int width = source.types().size();
                 double count = rows.size();
                 var cost = new Plan.Cost(0, count * Costs.TUPLE, count, 8 * width);
                 yield new Plan.ValuesScan(source.alias(), rows, width, cost);
             }
-            case RangeEntry.CteReference source -> common(entry, source);
+            case RangeEntry.CteReference source -> cteScan(entry, source);
             case RangeEntry.Join _, RangeEntry.Table _ ->
                     throw new IllegalStateException("has no plan of its own");
         };
@@ -164,7 +168,7 @@ final class ScanPlanner {
     }
 
     /// Null if whole rows are asked for.
-    private static @Nullable Set<Integer> places(List<Expr> columns) {
+    private static @Nullable Set<Integer> positions(List<Expr> columns) {
         var places = new HashSet<Integer>();
         for (var column : columns) {
             int attribute = ((Expr.Var) column).attribute();
@@ -176,30 +180,32 @@ final class ScanPlanner {
         return places;
     }
 
-    private Plan subquery(QueryLevel inner, List<Plan.Assign> handed) {
+    private Plan subquery(QueryLevel inner, List<Plan.Assign> parameters) {
         var plan = Planner.plan(inner).plan();
         level.isVolatile |= inner.isVolatile;
-        inner.arguments().forEach((number, value) -> handed.add(new Plan.Assign(number, value)));
+        inner.arguments()
+                .forEach((number, value) -> parameters.add(new Plan.Assign(number, value)));
         return level.entries() > 1 ? RowLockPlanner.runOnce(inner, plan) : plan;
     }
 
     /// The expressions with parameters for other entries' columns, which LATERAL may name.
-    private List<Expr> given(int entry, List<Expr> expressions, List<Plan.Assign> handed) {
-        var preparer = new ExpressionPreprocessor(level, level.member(entry).scope());
-        return ExprTree.map(expressions, e -> given(preparer.apply(e), handed));
+    private List<Expr> parameterize(
+            int entry, List<Expr> expressions, List<Plan.Assign> parameters) {
+        var preprocessor = new ExpressionPreprocessor(level, level.member(entry).scope());
+        return ExprTree.map(expressions, e -> parameterize(preprocessor.apply(e), parameters));
     }
 
-    private Expr given(Expr expression, List<Plan.Assign> handed) {
+    private Expr parameterize(Expr expression, List<Plan.Assign> parameters) {
         if (!(expression instanceof Expr.Var column)) {
-            return ExprTree.map(expression, child -> given(child, handed));
+            return ExprTree.map(expression, child -> parameterize(child, parameters));
         }
-        for (var known : handed) {
+        for (var known : parameters) {
             if (known.value().equals(column)) {
                 return parameter(known.number(), column);
             }
         }
         int number = level.planning.newParameter();
-        handed.add(new Plan.Assign(number, column));
+        parameters.add(new Plan.Assign(number, column));
         return parameter(number, column);
     }
 
@@ -207,7 +213,7 @@ final class ScanPlanner {
         return new Expr.Param(number, true, column.type(), column.typmod(), 0);
     }
 
-    private Plan common(int entry, RangeEntry.CteReference source) {
+    private Plan cteScan(int entry, RangeEntry.CteReference source) {
         var defining = level.member(entry).scope().up(source.levelsUp());
         int width = source.types().size();
         if (source.isSelf()) {

@@ -20,10 +20,10 @@ final class Selectivity {
     private static final double UNKNOWN = 0.5;
     private static final double DEFAULT_ELEMENTS = 10;
 
-    private final ColumnEstimates contents;
+    private final ColumnEstimates estimates;
 
-    Selectivity(ColumnEstimates contents) {
-        this.contents = contents;
+    Selectivity(ColumnEstimates estimates) {
+        this.estimates = estimates;
     }
 
     double of(List<Expr> conditions) {
@@ -43,7 +43,7 @@ final class Selectivity {
             } else if (other > i) {
                 double between = of(conditions.get(i)) + of(conditions.get(other)) - 1;
                 part *=
-                        between > 0 && contents.isKnown(conditions.get(i))
+                        between > 0 && estimates.isKnown(conditions.get(i))
                                 ? between
                                 : DEFAULT_BETWEEN;
             }
@@ -94,10 +94,10 @@ final class Selectivity {
             case Expr.OperatorCall e -> operator(e);
             case Expr.ScalarArrayCall e -> array(e);
             case Expr.NullTest e -> {
-                double nulls = contents.nulls(e.argument());
+                double nulls = estimates.nulls(e.argument());
                 yield e.isNot() ? 1 - nulls : nulls;
             }
-            case Expr.Var e when e.type() == Oids.BOOL -> contents.equal(e, Simplifier.TRUE);
+            case Expr.Var e when e.type() == Oids.BOOL -> estimates.equal(e, Simplifier.TRUE);
             case Expr.BooleanTest e -> e.isNot() ? 1 - UNKNOWN : UNKNOWN;
             default -> UNKNOWN;
         };
@@ -129,13 +129,13 @@ final class Selectivity {
 
     private double equal(Expr left, Expr right) {
         if (right instanceof Expr.Const known) {
-            return contents.equal(left, known);
+            return estimates.equal(left, known);
         }
         if (left instanceof Expr.Const known) {
-            return contents.equal(right, known);
+            return estimates.equal(right, known);
         }
-        double a = contents.distinct(left);
-        double b = contents.distinct(right);
+        double a = estimates.distinct(left);
+        double b = estimates.distinct(right);
         return 1 / Math.max(1, Math.max(a, b));
     }
 
@@ -143,9 +143,9 @@ final class Selectivity {
         boolean isBelow = strategy < OperatorFamilies.EQUAL;
         Double below = null;
         if (right instanceof Expr.Const known) {
-            below = contents.below(left, known);
+            below = estimates.below(left, known);
         } else if (left instanceof Expr.Const known) {
-            below = contents.below(right, known);
+            below = estimates.below(right, known);
             isBelow = !isBelow;
         }
         return below == null ? DEFAULT_RANGE : isBelow ? below : 1 - below;
@@ -154,9 +154,9 @@ final class Selectivity {
     private double array(Expr.ScalarArrayCall call) {
         double elements = elements(call.array());
         boolean isEquality = OperatorFamilies.equalityFamily(call.operator()) != 0;
-        double one = isEquality ? 1 / contents.distinct(call.scalar()) : DEFAULT_RANGE;
+        double one = isEquality ? 1 / estimates.distinct(call.scalar()) : DEFAULT_RANGE;
         if (!isEquality && BuiltInOperators.get(call.operator()).name().equals("<>")) {
-            one = 1 - 1 / contents.distinct(call.scalar());
+            one = 1 - 1 / estimates.distinct(call.scalar());
         }
         return call.isAll() ? Math.pow(one, elements) : Math.min(1, one * elements);
     }

@@ -14,7 +14,7 @@ public final class SizedStatistics implements Statistics {
     private static final int ROW_BYTES = 40;
 
     /// Estimates by size are that much off at times.
-    private static final double DOUBT = 3;
+    private static final double ERROR_FACTOR = 3;
 
     private final Statistics analyzed;
     private final CatalogView catalog;
@@ -44,6 +44,6 @@ public final class SizedStatistics implements Statistics {
             // A plan outlives the first rows: a small table may be a large one soon.
             return rows > ColumnEstimates.DEFAULT_ROWS ? new Table(rows, List.of()) : null;
         }
-        return rows > DOUBT * known.rows() ? new Table(rows, known.columns()) : known;
+        return rows > ERROR_FACTOR * known.rows() ? new Table(rows, known.columns()) : known;
     }
 }

@@ -26,14 +26,14 @@ final class SlotResolver implements UnaryOperator<Expr> {
         if (expression instanceof Expr.Const || expression instanceof Expr.Param) {
             return expression;
         }
-        int place = left.place(expression);
-        if (place >= 0) {
-            return new Expr.Slot(0, place, expression.type(), expression.typmod());
+        int position = left.indexOf(expression);
+        if (position >= 0) {
+            return new Expr.Slot(0, position, expression.type(), expression.typmod());
         }
         if (right != null) {
-            place = right.place(expression);
-            if (place >= 0) {
-                return new Expr.Slot(1, place, expression.type(), expression.typmod());
+            position = right.indexOf(expression);
+            if (position >= 0) {
+                return new Expr.Slot(1, position, expression.type(), expression.typmod());
             }
         }
         if (!(expression instanceof Expr.Var)) {

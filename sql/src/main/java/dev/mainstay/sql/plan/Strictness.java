@@ -17,7 +17,7 @@ final class Strictness {
     }
 
     /// Tables without which one of these conditions is not true.
-    long needed(List<Expr> conditions) {
+    long nonNullableTables(List<Expr> conditions) {
         long tables = 0;
         for (var condition : conditions) {
             tables |= whenTrue(condition);
@@ -29,7 +29,7 @@ final class Strictness {
         return switch (condition) {
             case Expr.Bool e ->
                     switch (e.kind()) {
-                        case AND -> needed(e.arguments());
+                        case AND -> nonNullableTables(e.arguments());
                         case OR -> {
                             long tables = -1;
                             for (var part : e.arguments()) {
@@ -37,19 +37,21 @@ final class Strictness {
                             }
                             yield tables;
                         }
-                        case NOT -> withValue(e.arguments().getFirst());
+                        case NOT -> strictTables(e.arguments().getFirst());
                     };
-            case Expr.NullTest e -> e.isNot() && !e.isRow() ? withValue(e.argument()) : 0;
+            case Expr.NullTest e -> e.isNot() && !e.isRow() ? strictTables(e.argument()) : 0;
             case Expr.BooleanTest e ->
-                    (e.value() == null) == e.isNot() ? withValue(e.argument()) : 0;
+                    (e.value() == null) == e.isNot() ? strictTables(e.argument()) : 0;
             case Expr.SubPlan e ->
-                    e.kind() == Expr.SubLinkKind.ANY && e.test() != null ? withValue(e.test()) : 0;
-            default -> withValue(condition);
+                    e.kind() == Expr.SubLinkKind.ANY && e.test() != null
+                            ? strictTables(e.test())
+                            : 0;
+            default -> strictTables(condition);
         };
     }
 
     /// Tables without which the expression is null.
-    long withValue(Expr expression) {
+    long strictTables(Expr expression) {
         return switch (expression) {
             case Expr.Var column -> column(column);
             case Expr.FunctionCall e -> isStrict(e.function()) ? any(e.arguments()) : 0;
@@ -58,18 +60,18 @@ final class Strictness {
                             ? any(e.arguments())
                             : 0;
             case Expr.ScalarArrayCall e ->
-                    isStrict(e.function()) && isFilled(e.array()) ? withValue(e.scalar()) : 0;
+                    isStrict(e.function()) && isFilled(e.array()) ? strictTables(e.scalar()) : 0;
             case Expr.Bool e -> {
                 long tables = -1;
                 for (var part : e.arguments()) {
-                    tables &= withValue(part);
+                    tables &= strictTables(part);
                 }
                 yield tables;
             }
-            case Expr.Relabel e -> withValue(e.argument());
-            case Expr.Collate e -> withValue(e.argument());
-            case Expr.CoerceViaText e -> withValue(e.argument());
-            case Expr.CoerceArray e -> withValue(e.argument());
+            case Expr.Relabel e -> strictTables(e.argument());
+            case Expr.Collate e -> strictTables(e.argument());
+            case Expr.CoerceViaText e -> strictTables(e.argument());
+            case Expr.CoerceArray e -> strictTables(e.argument());
             default -> 0;
         };
     }
@@ -80,13 +82,13 @@ final class Strictness {
         var computed = level.placeholder(column.entry());
         return computed == null
                 ? tables
-                : withValue(computed.expression()) | (TableSets.isSingle(tables) ? tables : 0);
+                : strictTables(computed.expression()) | (TableSets.isSingle(tables) ? tables : 0);
     }
 
     private long any(List<Expr> arguments) {
         long tables = 0;
         for (var argument : arguments) {
-            tables |= withValue(argument);
+            tables |= strictTables(argument);
         }
         return tables;
     }

@@ -18,8 +18,8 @@ final class SubPlanPlanner {
         this.scope = scope;
     }
 
-    Expr plan(Expr.SubLink link, ExpressionPreprocessor preparer) {
-        var test = preparer.optional(link.test());
+    Expr plan(Expr.SubLink link, ExpressionPreprocessor preprocessor) {
+        var test = preprocessor.optional(link.test());
         boolean isNested =
                 link.kind() == Expr.SubLinkKind.ARRAY
                         && link.query().targets.getFirst().expression().type() == link.type();
@@ -31,7 +31,7 @@ final class SubPlanPlanner {
         var arguments = inner.arguments();
         level.isVolatile |= inner.isVolatile;
         boolean isHashed =
-                inner.isIndependent() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
+                inner.isUncorrelated() && link.kind() == Expr.SubLinkKind.ANY && canHash(test);
         boolean isReadAgain = test != null && !isHashed;
         return new Expr.SubPlan(
                 isNested ? Expr.SubLinkKind.NESTED_ARRAY : link.kind(),

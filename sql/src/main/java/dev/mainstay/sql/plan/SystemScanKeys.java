@@ -18,7 +18,7 @@ final class SystemScanKeys {
                 || call.arguments().size() != 2) {
             return null;
         }
-        var name = LikePrefix.only(call);
+        var name = LikePrefix.exactMatch(call);
         if (name != null) {
             return pin(table, call.arguments().getFirst(), LikePrefix.text(name));
         }
@@ -36,7 +36,7 @@ final class SystemScanKeys {
         return column instanceof Expr.Var own
                         && own.entry() == table.entry
                         && own.attribute() > 0
-                        && !TableSets.meet(table.level.bits(value), table.bit)
+                        && !TableSets.overlap(table.level.bits(value), table.bit)
                         && !VolatilityCheck.isVolatile(value)
                 ? new Plan.Pin(own.attribute(), value)
                 : null;

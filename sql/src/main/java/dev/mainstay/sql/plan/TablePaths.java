@@ -43,16 +43,16 @@ final class TablePaths {
         var filters = BaseTable.expressions(table.filters);
         var relation = table.relation;
         if (relation == null) {
-            ready(table, filters);
+            addSubPlanPath(table, filters);
             return;
         }
-        table.stored = ColumnEstimates.rows(graph.level.planning.context, relation);
-        table.rows = Math.max(1, table.stored * selectivity.of(filters));
+        table.unfilteredRows = ColumnEstimates.rows(graph.level.planning.context, relation);
+        table.rows = Math.max(1, table.unfilteredRows * selectivity.of(filters));
         if (SystemTableEstimates.isComputed(relation)) {
             computed(table, relation);
             return;
         }
-        table.paths.add(whole(table));
+        table.paths.add(seqScan(table));
         var keys = new ArrayList<IndexExpressions>();
         for (var index : relation.indexes()) {
             if (index.isValid() && index.method().equals("btree")) {
@@ -63,47 +63,47 @@ final class TablePaths {
             }
         }
         for (var key : keys) {
-            byFilters(table, key);
+            addIndexPaths(table, key);
         }
-        byBranches(table, keys);
-        var handed = handed(table);
-        for (long needs : combinations(handed, table.bit)) {
+        addOrPaths(table, keys);
+        var joinClauses = movableClauses(table);
+        for (long requiredOuter : combinations(joinClauses, table.bit)) {
             for (var key : keys) {
-                byOthers(table, key, handed, needs);
+                addParameterizedPath(table, key, joinClauses, requiredOuter);
             }
         }
         PathPruning.prune(table.paths);
     }
 
     /// A subquery, function or the like.
-    private void ready(BaseTable table, List<Expr> filters) {
-        var step = java.util.Objects.requireNonNull(table.ready);
+    private void addSubPlanPath(BaseTable table, List<Expr> filters) {
+        var step = java.util.Objects.requireNonNull(table.subPlan);
         var input = step.plan().cost();
-        table.stored = Math.max(1, input.rows());
-        table.rows = Math.max(1, table.stored * selectivity.of(filters));
-        long needs = 0;
-        for (var value : table.handed) {
-            needs |= graph.level.bits(value.value());
+        table.unfilteredRows = Math.max(1, input.rows());
+        table.rows = Math.max(1, table.unfilteredRows * selectivity.of(filters));
+        long requiredOuter = 0;
+        for (var value : table.lateralParameters) {
+            requiredOuter |= graph.level.bits(value.value());
         }
         var cost =
                 new Plan.Cost(
                         input.startup(),
-                        input.total() + table.stored * Costs.of(filters),
+                        input.total() + table.unfilteredRows * Costs.of(filters),
                         table.rows,
                         input.width());
         var order = new ArrayList<Path.Order>();
         for (var key : step.order()) {
             order.add(SortOrders.of(graph, key));
         }
-        table.paths.add(new Path.Scan(table, null, List.of(), needs, cost, order));
+        table.paths.add(new Path.Scan(table, null, List.of(), requiredOuter, cost, order));
     }
 
-    private Path whole(BaseTable table) {
+    private Path seqScan(BaseTable table) {
         double bytes = Costs.width(table.columns) + 32.0;
         var context = graph.level.planning.context;
         double total =
-                table.stored * (Costs.TUPLE + bytes / Costs.PAGE_BYTES)
-                        + table.stored * Costs.of(BaseTable.expressions(table.filters))
+                table.unfilteredRows * (Costs.TUPLE + bytes / Costs.PAGE_BYTES)
+                        + table.unfilteredRows * Costs.of(BaseTable.expressions(table.filters))
                         + (context.isEnabled("enable_seqscan") ? 0 : Costs.DISABLED);
         return scan(table, null, List.of(), 0, 0, total, table.rows, List.of());
     }
@@ -111,31 +111,31 @@ final class TablePaths {
     private static Path scan(
             BaseTable table,
             @Nullable IndexUse use,
-            List<Clause> handed,
-            long needs,
+            List<Clause> joinClauses,
+            long requiredOuter,
             double startup,
             double total,
             double rows,
             List<Path.Order> order) {
         var cost = new Plan.Cost(startup, startup + total, rows, Costs.width(table.columns));
-        return new Path.Scan(table, use, handed, needs, cost, order);
+        return new Path.Scan(table, use, joinClauses, requiredOuter, cost, order);
     }
 
-    private void byFilters(BaseTable table, IndexExpressions keys) {
+    private void addIndexPaths(BaseTable table, IndexExpressions keys) {
         var use = new IndexMatcher(keys, table.filters).match();
         var order = keys.order(graph, use.equal().size());
         boolean isUseful = SortOrders.isUseful(order, wanted);
         if (use.isBounded() || keys.index().predicate() != null || isUseful) {
-            table.paths.add(by(table, use, List.of(), 0, isUseful ? order : List.of()));
+            table.paths.add(indexPath(table, use, List.of(), 0, isUseful ? order : List.of()));
         }
         var backward = SortOrders.reversed(order);
         if (SortOrders.isUseful(backward, wanted)) {
-            table.paths.add(by(table, use.backward(), List.of(), 0, backward));
+            table.paths.add(indexPath(table, use.backward(), List.of(), 0, backward));
         }
     }
 
     /// `a = 1 OR b = 2` by two index scans.
-    private void byBranches(BaseTable table, List<IndexExpressions> keys) {
+    private void addOrPaths(BaseTable table, List<IndexExpressions> keys) {
         int tried = 0;
         for (var filter : table.filters) {
             if (filter.expression instanceof Expr.Bool either
@@ -171,7 +171,7 @@ final class TablePaths {
             parts.add(part);
             earlier.add(filter(table, new Expr.BooleanTest(branch, true, true, 0)));
         }
-        table.paths.add(new Path.Branches(table, parts, false, List.of(), sum(parts)));
+        table.paths.add(new Path.IndexOr(table, parts, false, List.of(), sum(parts)));
     }
 
     /// Each branch gives all of its rows with their keys, by which duplicates are removed. Other
@@ -200,7 +200,7 @@ final class TablePaths {
         double each = Costs.TUPLE + Costs.of(BaseTable.expressions(rest));
         double total = found.total() + found.rows() * each;
         var cost = new Plan.Cost(total, total, Math.min(found.rows(), table.rows), found.width());
-        table.paths.add(new Path.Branches(table, parts, true, rest, cost));
+        table.paths.add(new Path.IndexOr(table, parts, true, rest, cost));
     }
 
     /// Whether it only compares columns, constants and parameters.
@@ -251,12 +251,12 @@ final class TablePaths {
                         table.relation,
                         null,
                         List.of());
-        own.stored = table.stored;
+        own.unfilteredRows = table.unfilteredRows;
         Path best = null;
         for (var key : keys) {
             var use = new IndexMatcher(key, filters).match();
             if (use.isBounded()) {
-                var path = by(own, use, List.of(), 0, List.of());
+                var path = indexPath(own, use, List.of(), 0, List.of());
                 if (best == null || path.cost().total() < best.cost().total()) {
                     best = path;
                 }
@@ -265,15 +265,16 @@ final class TablePaths {
         return best;
     }
 
-    /// @param handed conditions that hold because other tables' rows are at hand
-    private Path by(
+    /// @param joinClauses conditions that hold because other tables' rows are at hand
+    private Path indexPath(
             BaseTable table,
             IndexUse use,
-            List<Clause> handed,
-            long needs,
+            List<Clause> joinClauses,
+            long requiredOuter,
             List<Path.Order> order) {
         var bounding = BaseTable.expressions(use.bounding());
-        double found = use.isUnique() ? 1 : Math.max(1, table.stored * selectivity.of(bounding));
+        double found =
+                use.isUnique() ? 1 : Math.max(1, table.unfilteredRows * selectivity.of(bounding));
         var rest = new ArrayList<Expr>();
         var exact = new HashSet<>(use.exact());
         for (var clause : table.filters) {
@@ -281,7 +282,7 @@ final class TablePaths {
                 rest.add(clause.expression);
             }
         }
-        for (var clause : handed) {
+        for (var clause : joinClauses) {
             if (!exact.contains(clause)) {
                 rest.add(clause.expression);
             }
@@ -296,8 +297,8 @@ final class TablePaths {
         return scan(
                 table,
                 use,
-                handed,
-                needs,
+                joinClauses,
+                requiredOuter,
                 SEEK,
                 SEEK * (seeks - 1) + found * (each + Costs.of(rest)),
                 Math.min(rows, found),
@@ -305,9 +306,9 @@ final class TablePaths {
     }
 
     /// Conditions that compare this table with others, and can be asked while it is read.
-    private List<Clause> handed(BaseTable table) {
+    private List<Clause> movableClauses(BaseTable table) {
         var found = new ArrayList<Clause>();
-        for (var clause : graph.joining()) {
+        for (var clause : graph.joinClauses()) {
             if (clause.canMoveTo(table.bit)) {
                 found.add(clause);
             }
@@ -321,7 +322,7 @@ final class TablePaths {
                     continue;
                 }
                 for (var other : known.members) {
-                    if (!TableSets.meet(other.tables(), table.bit)) {
+                    if (!TableSets.overlap(other.tables(), table.bit)) {
                         var condition = known.equal(own, other);
                         long tables = own.tables() | other.tables();
                         found.add(new Clause(graph.level, condition, tables, 0, 0, known));
@@ -333,10 +334,10 @@ final class TablePaths {
     }
 
     /// Sets of other tables whose rows would be of use.
-    private static Set<Long> combinations(List<Clause> handed, long own) {
+    private static Set<Long> combinations(List<Clause> joinClauses, long own) {
         var sets = new LinkedHashSet<Long>();
-        for (var clause : handed) {
-            sets.add(clause.seen & ~own);
+        for (var clause : joinClauses) {
+            sets.add(clause.referenced & ~own);
         }
         for (long a : List.copyOf(sets)) {
             if (sets.size() >= MOST_COMBINATIONS) {
@@ -351,27 +352,29 @@ final class TablePaths {
         return sets;
     }
 
-    private void byOthers(BaseTable table, IndexExpressions keys, List<Clause> handed, long needs) {
-        var given = given(table, handed, needs);
+    private void addParameterizedPath(
+            BaseTable table, IndexExpressions keys, List<Clause> joinClauses, long requiredOuter) {
+        var given = usableClauses(table, joinClauses, requiredOuter);
         var all = new ArrayList<>(table.filters);
         all.addAll(given);
         var use = new IndexMatcher(keys, all).match();
         long used = 0;
         for (var clause : use.bounding()) {
-            used |= clause.seen & ~table.bit;
+            used |= clause.referenced & ~table.bit;
         }
-        if (used == needs) {
-            table.paths.add(by(table, use, given, needs, List.of()));
+        if (used == requiredOuter) {
+            table.paths.add(indexPath(table, use, given, requiredOuter, List.of()));
         }
     }
 
     /// One condition of each class is enough.
-    private static List<Clause> given(BaseTable table, List<Clause> handed, long needs) {
+    private static List<Clause> usableClauses(
+            BaseTable table, List<Clause> joinClauses, long requiredOuter) {
         var given = new ArrayList<Clause>();
         var sources = new HashSet<Object>();
-        for (var clause : handed) {
-            if (TableSets.contains(needs | table.bit, clause.seen)
-                    && !TableSets.meet(clause.nullable, needs)
+        for (var clause : joinClauses) {
+            if (TableSets.contains(requiredOuter | table.bit, clause.referenced)
+                    && !TableSets.overlap(clause.nullable, requiredOuter)
                     && (clause.source == null || sources.add(clause.source))) {
                 given.add(clause);
             }
@@ -382,23 +385,24 @@ final class TablePaths {
     /// A relation of the system catalog: cheap where a key is given.
     private void computed(BaseTable table, Relation relation) {
         table.paths.add(pinned(table, relation, List.of(), 0));
-        var handed = handed(table);
-        for (long needs : combinations(handed, table.bit)) {
-            var given = given(table, handed, needs);
+        var joinClauses = movableClauses(table);
+        for (long requiredOuter : combinations(joinClauses, table.bit)) {
+            var given = usableClauses(table, joinClauses, requiredOuter);
             long used = 0;
             for (var clause : given) {
                 var pin = SystemScanKeys.pin(table, relation, clause);
                 if (pin != null && SystemTableEstimates.isPinnable(relation, pin.attribute())) {
-                    used |= clause.seen & ~table.bit;
+                    used |= clause.referenced & ~table.bit;
                 }
             }
-            if (used == needs) {
-                table.paths.add(pinned(table, relation, given, needs));
+            if (used == requiredOuter) {
+                table.paths.add(pinned(table, relation, given, requiredOuter));
             }
         }
     }
 
-    private Path pinned(BaseTable table, Relation relation, List<Clause> given, long needs) {
+    private Path pinned(
+            BaseTable table, Relation relation, List<Clause> given, long requiredOuter) {
         var all = new ArrayList<>(table.filters);
         all.addAll(given);
         double part = 1;
@@ -409,9 +413,12 @@ final class TablePaths {
             }
         }
         var conditions = BaseTable.expressions(all);
-        double made = Math.max(1, table.stored * part);
-        double rows = Math.max(needs == 0 ? 1 : 0.1, table.stored * selectivity.of(conditions));
+        double made = Math.max(1, table.unfilteredRows * part);
+        double rows =
+                Math.max(
+                        requiredOuter == 0 ? 1 : 0.1,
+                        table.unfilteredRows * selectivity.of(conditions));
         double total = made * (5 * Costs.TUPLE + Costs.of(conditions));
-        return scan(table, null, given, needs, SEEK, total, rows, List.of());
+        return scan(table, null, given, requiredOuter, SEEK, total, rows, List.of());
     }
 }

@@ -20,8 +20,8 @@ public final class TableSample {
     private final SplittableRandom random = new SplittableRandom(1);
     private long rows;
 
-    /// @param place of the row in the table's order
-    record Sampled(long place, @Nullable Object[] row) {}
+    /// @param position of the row in the table's order
+    record Sampled(long position, @Nullable Object[] row) {}
 
     /// @param types of the rows' columns
     /// @param attributes their numbers in the table

@@ -3,7 +3,7 @@ package dev.mainstay.sql.plan;
 /// Sets of a level's tables, one bit each.
 final class TableSets {
 
-    static final int MOST = 63;
+    static final int TABLES_MAX = 63;
 
     private TableSets() {}
 
@@ -11,7 +11,7 @@ final class TableSets {
         return (part & ~set) == 0;
     }
 
-    static boolean meet(long a, long b) {
+    static boolean overlap(long a, long b) {
         return (a & b) != 0;
     }
 

@@ -16,14 +16,17 @@ final class WindowPlanner {
 
     private final QueryLevel level;
     private final Query query;
-    private final ExpressionPreprocessor preparer;
+    private final ExpressionPreprocessor preprocessor;
     private final QueryPlanner planner;
 
     WindowPlanner(
-            QueryLevel level, Query query, ExpressionPreprocessor preparer, QueryPlanner planner) {
+            QueryLevel level,
+            Query query,
+            ExpressionPreprocessor preprocessor,
+            QueryPlanner planner) {
         this.level = level;
         this.query = query;
-        this.preparer = preparer;
+        this.preprocessor = preprocessor;
         this.planner = planner;
     }
 
@@ -109,9 +112,9 @@ final class WindowPlanner {
                 window.orderBy(),
                 window.mode(),
                 window.start(),
-                preparer.optional(window.startOffset()),
+                preprocessor.optional(window.startOffset()),
                 window.end(),
-                preparer.optional(window.endOffset()),
+                preprocessor.optional(window.endOffset()),
                 window.exclusion(),
                 window.hasFrame(),
                 window.base(),

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Decodes the etcd API's keys as rows. The columns are key and value, and the read-only lease,
 /// version, create revision and mod revision.
-public final class EtcdRows implements RowForm {
+public final class EtcdRows implements RowFormat {
 
     /// The storage number that marks the table of etcd's keys.
     public static final int STORAGE = -1;
@@ -75,7 +75,7 @@ public final class EtcdRows implements RowForm {
     }
 
     /// Writes the stored key of a row.
-    public static void key(KeySink sink, Object key) {
+    public static void key(KeyBuilder sink, Object key) {
         sink.int1(Keyspace.KV).raw(((String) key).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -9,7 +9,7 @@ final class JsonbKeys {
 
     private JsonbKeys() {}
 
-    static void write(KeySink sink, Json json) {
+    static void write(KeyBuilder sink, Json json) {
         if (json instanceof Json.Array array && array.size() == 0) {
             // PostgreSQL sorts an outermost empty array before all scalars.
             sink.int1(0);
@@ -18,7 +18,7 @@ final class JsonbKeys {
         }
     }
 
-    private static void value(KeySink sink, Json json) {
+    private static void value(KeyBuilder sink, Json json) {
         switch (json) {
             case Json.Null _ -> sink.int1(1);
             case Json.Text(var text) -> sink.int1(2).escaped(text.getBytes(StandardCharsets.UTF_8));

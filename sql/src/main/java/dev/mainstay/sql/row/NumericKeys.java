@@ -10,7 +10,7 @@ final class NumericKeys {
 
     private NumericKeys() {}
 
-    static void write(KeySink sink, Numeric numeric) {
+    static void write(KeyBuilder sink, Numeric numeric) {
         if (numeric.isNaN()) {
             sink.int1(5);
         } else if (numeric.isInfinite()) {
@@ -22,7 +22,7 @@ final class NumericKeys {
         }
     }
 
-    private static void finite(KeySink sink, BigDecimal value) {
+    private static void finite(KeyBuilder sink, BigDecimal value) {
         boolean isNegative = value.signum() < 0;
         sink.int1(isNegative ? 1 : 3);
         int begin = sink.length();

@@ -7,10 +7,10 @@ import dev.mainstay.sql.type.PgRange;
 /// bound.
 ///
 /// @param element the encoder for the bounds' values
-record RangeKeys(KeyForm element) implements KeyForm {
+record RangeKeys(KeyEncoder element) implements KeyEncoder {
 
     @Override
-    public void write(KeySink sink, Object value) {
+    public void write(KeyBuilder sink, Object value) {
         if (value instanceof PgMultirange(var ranges)) {
             ranges.forEach(range -> write(sink, range));
             // No range of a multirange is empty, so this byte sorts before a further range.
@@ -24,7 +24,7 @@ record RangeKeys(KeyForm element) implements KeyForm {
         }
     }
 
-    private void bound(KeySink sink, PgRange.Bound bound) {
+    private void bound(KeyBuilder sink, PgRange.Bound bound) {
         var value = bound.value();
         if (value == null) {
             sink.int1(bound.isLower() ? 0 : 2);

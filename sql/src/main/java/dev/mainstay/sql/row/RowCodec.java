@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// - the null bitmap, lowest bit first;
 /// - the fixed-size columns, which take their space even when NULL;
 /// - the other columns, unless NULL: a varint length and the bytes.
-public final class RowCodec implements RowForm {
+public final class RowCodec implements RowFormat {
 
     private static final int FORMAT = 1;
 
-    private final ValueForm[] forms;
+    private final ValueFormat[] forms;
     private final @Nullable Object[] missing;
 
     /// For a fixed-size column, its offset behind the null bitmap. For another column, the number
     /// of variable-size columns before it.
-    private final int[] places;
+    private final int[] offsets;
 
     /// At index n, the total width of the fixed-size columns among the first n.
     private final int[] fixed;
@@ -30,14 +30,14 @@ public final class RowCodec implements RowForm {
     public RowCodec(List<PgType> types, @Nullable Object[] missing) {
         int count = types.size();
         this.missing = missing;
-        forms = new ValueForm[count];
-        places = new int[count];
+        forms = new ValueFormat[count];
+        offsets = new int[count];
         fixed = new int[count + 1];
         int varying = 0;
         for (int i = 0; i < count; i++) {
-            forms[i] = ValueForm.of(types.get(i));
+            forms[i] = ValueFormat.of(types.get(i));
             int width = forms[i].width();
-            places[i] = width == 0 ? varying++ : fixed[i];
+            offsets[i] = width == 0 ? varying++ : fixed[i];
             fixed[i + 1] = fixed[i] + width;
         }
     }
@@ -65,7 +65,7 @@ public final class RowCodec implements RowForm {
             if (value == null) {
                 bytes[at + (i >> 3)] |= (byte) (1 << (i & 7));
             } else if (forms[i].width() > 0) {
-                forms[i].write(bytes, begin + places[i], value);
+                forms[i].write(bytes, begin + offsets[i], value);
             } else {
                 end = varint(bytes, end, parts[i].length);
                 System.arraycopy(parts[i], 0, bytes, end, parts[i].length);
@@ -88,7 +88,7 @@ public final class RowCodec implements RowForm {
         int begin = bits + (count + 7) / 8;
         int width = forms[column].width();
         if (width > 0) {
-            int from = begin + places[column];
+            int from = begin + offsets[column];
             return forms[column].read(bytes, from, from + width);
         }
         int at = begin + fixed[count];
@@ -115,7 +115,7 @@ public final class RowCodec implements RowForm {
             } else if (isNull(bytes, bits, i)) {
                 row[i] = null;
             } else if (forms[i].width() > 0) {
-                int from = begin + places[i];
+                int from = begin + offsets[i];
                 row[i] = forms[i].read(bytes, from, from + forms[i].width());
             } else {
                 int length = readVarint(bytes, at);

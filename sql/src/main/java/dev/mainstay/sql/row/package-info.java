@@ -1,4 +1,4 @@
-/// The stored encodings of rows and index keys: [KeyForm] writes keys whose bytes sort as the
+/// The stored encodings of rows and index keys: [KeyEncoder] writes keys whose bytes sort as the
 /// values do, and [RowCodec] writes rows in which a column is found without decoding the others.
 /// Part of the disk format, which `sql/DESIGN.md` describes.
 ///

@@ -40,8 +40,8 @@ final class ConflictAction {
 
     /// Returns the key of the row that conflicts with `proposed`, or null. For DO UPDATE, locks
     /// that row.
-    byte @Nullable [] find(@Nullable Object[] proposed) {
-        var clash = writer.findClash(proposed, plan.indexes(), lock);
+    byte @Nullable [] findConflict(@Nullable Object[] proposed) {
+        var clash = writer.findConflict(proposed, plan.indexes(), lock);
         if (clash != null && !plan.isUpdate()) {
             checkVisible(clash);
         }
@@ -49,7 +49,7 @@ final class ConflictAction {
     }
 
     /// Weakens the lock of a row that was not updated to that of a locking clause.
-    void leaveUnwritten(byte[] key) {
+    void downgradeLock(byte[] key) {
         transaction
                 .writerLocks()
                 .unlockForWriting(
@@ -108,7 +108,7 @@ final class ConflictAction {
         for (int i = 0; i < values.length; i++) {
             now[plan.updated()[i] - 1] = values[i].value(before, proposed);
         }
-        if (!writer.prepare(TriggerEvent.UPDATE, key, before, now)) {
+        if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
             return null;
         }
         writer.complete(now);

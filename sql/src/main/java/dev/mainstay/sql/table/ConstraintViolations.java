@@ -75,7 +75,7 @@ final class ConstraintViolations {
     }
 
     /// Returns the error for a duplicate that is found while a unique index is built.
-    SqlException duplicated(Relation.Index index, @Nullable Object[] values) {
+    SqlException duplicateInBuild(Relation.Index index, @Nullable Object[] values) {
         return new SqlException(
                         SqlState.UNIQUE_VIOLATION,
                         "could not create unique index \"%s\"".formatted(index.name()))

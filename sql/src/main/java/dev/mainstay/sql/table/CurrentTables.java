@@ -24,22 +24,22 @@ final class CurrentTables {
     private final Execution execution;
 
     /// The command id at which the statement's catalog was taken.
-    private final int begun;
+    private final int catalogCommand;
 
-    private final Map<Integer, Read> read = new HashMap<>();
+    private final Map<Integer, Descriptor> read = new HashMap<>();
 
     /// A descriptor as it was read during `command`.
-    private record Read(int command, Row stored, Relation table) {}
+    private record Descriptor(int command, Row stored, Relation table) {}
 
     CurrentTables(Execution execution) {
         this.execution = execution;
-        begun = execution.transaction().seenCommand();
+        catalogCommand = execution.transaction().seenCommand();
     }
 
     /// Returns the table's current descriptor, or null if the table was dropped.
     @Nullable Relation find(int oid) {
         var seen = execution.catalog().relation(oid);
-        if (execution.transaction().lastCommand() == begun) {
+        if (execution.transaction().lastCommand() == catalogCommand) {
             return seen;
         }
         var now = newest(oid);
@@ -60,13 +60,14 @@ final class CurrentTables {
     /// Returns the current version of a table's constraint, or null if the table or the constraint
     /// was dropped.
     ForeignKeyChecks.@Nullable Reference find(int table, Constraint constraint) {
-        var now = findWith(table, one -> own(one, constraint).isPresent());
+        var now = findWith(table, one -> findConstraint(one, constraint).isPresent());
         return now == null
                 ? null
-                : new ForeignKeyChecks.Reference(now, own(now, constraint).orElseThrow());
+                : new ForeignKeyChecks.Reference(
+                        now, findConstraint(now, constraint).orElseThrow());
     }
 
-    private static Optional<Constraint> own(Relation table, Constraint constraint) {
+    private static Optional<Constraint> findConstraint(Relation table, Constraint constraint) {
         return table.constraints().stream().filter(own -> own.oid() == constraint.oid()).findAny();
     }
 
@@ -86,7 +87,7 @@ final class CurrentTables {
         return newest != null && hasRule.test(newest.table) ? newest.table : null;
     }
 
-    private @Nullable Read newest(int oid) {
+    private @Nullable Descriptor newest(int oid) {
         int command = execution.transaction().lastCommand();
         var known = read.get(oid);
         // An uncommitted descriptor is read again: ROLLBACK TO undoes it without starting a new
@@ -108,7 +109,8 @@ final class CurrentTables {
         }
         // Prefer the catalog's instance, because layouts are cached by identity.
         var seen = execution.catalog().relation(oid);
-        var now = new Read(command, stored, seen != null && seen.equals(table) ? seen : table);
+        var now =
+                new Descriptor(command, stored, seen != null && seen.equals(table) ? seen : table);
         read.put(oid, now);
         return now;
     }

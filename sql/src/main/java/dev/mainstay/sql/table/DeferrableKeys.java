@@ -6,7 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -31,14 +31,14 @@ final class DeferrableKeys {
     }
 
     /// Queues the uniqueness check for a row that was written with these values.
-    void written(IndexKeys keys, @Nullable Object[] values) {
-        if (keys.isKey(values)) {
+    void queueCheck(IndexKeys keys, @Nullable Object[] values) {
+        if (keys.isConstrained(values)) {
             // The first writer of a key keeps it: the check of a later writer waits for this lock.
-            var prefix = keys.prefix(new KeySink(), values, values.length).toByteArray();
+            var prefix = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
             var _ = execution.transaction().lock(prefix, Strength.UPDATE, Transaction.Wait.NEVER);
             // The table may be altered while the check waits, since that leaves these entries as
             // they are.
-            checks.later(constraint(keys.index()), 0, () -> check(keys, values));
+            checks.queueCheck(constraint(keys.index()), 0, () -> check(keys, values));
         }
     }
 
@@ -56,12 +56,12 @@ final class DeferrableKeys {
     /// and for transactions that may free it.
     private void check(IndexKeys keys, @Nullable Object[] values) {
         var transaction = execution.transaction();
-        var from = keys.prefix(new KeySink(), values, values.length).toByteArray();
+        var from = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
         transaction.lock(from, Strength.UPDATE, Transaction.Wait.BLOCK);
-        for (var rows = rows(from); rows.size() > 1; ) {
+        for (var rows = firstTwoRows(from); rows.size() > 1; ) {
             rows.forEach(row ->
                     transaction.writerLocks().awaitOwnerOfKey(row.bytes(), Strength.KEY_SHARE));
-            var left = rows(from);
+            var left = firstTwoRows(from);
             if (left.equals(rows)) {
                 throw violations.duplicate(keys.index(), values);
             }
@@ -70,9 +70,9 @@ final class DeferrableKeys {
     }
 
     /// Returns the keys of the first two rows that have the index key now.
-    private List<Key> rows(byte[] from) {
+    private List<Key> firstTwoRows(byte[] from) {
         var found = new ArrayList<Key>();
-        try (var entries = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
+        try (var entries = execution.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (found.size() < 2 && entries.next()) {
                 var row =
                         IndexKeys.rowKey(
@@ -88,11 +88,11 @@ final class DeferrableKeys {
 
     /// Returns whether a row already has the key. Used while an index is built.
     static boolean isTaken(Transaction transaction, IndexKeys keys, @Nullable Object[] values) {
-        if (!keys.isKey(values)) {
+        if (!keys.isConstrained(values)) {
             return false;
         }
-        var from = keys.prefix(new KeySink(), values, values.length).toByteArray();
-        try (var entries = transaction.scanNewest(from, IndexKeys.after(from))) {
+        var from = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
+        try (var entries = transaction.scanNewest(from, IndexKeys.endOfPrefix(from))) {
             return entries.next();
         }
     }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.EtcdRows;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ final class EtcdKeys extends IndexKeys {
     }
 
     @Override
-    public KeySink prefix(KeySink sink, @Nullable Object[] values, int count) {
+    public KeyBuilder prefix(KeyBuilder sink, @Nullable Object[] values, int count) {
         if (count > 0 && values[0] != null) {
             EtcdRows.key(sink, values[0]);
         } else {
@@ -29,18 +29,18 @@ final class EtcdKeys extends IndexKeys {
     }
 
     @Override
-    void column(KeySink sink, int place, @Nullable Object value) {
+    void column(KeyBuilder sink, int place, @Nullable Object value) {
         if (value != null) {
             sink.raw(((String) value).getBytes(StandardCharsets.UTF_8));
         }
     }
 
     @Override
-    void anyValue(KeySink sink) {}
+    void nonNullPrefix(KeyBuilder sink) {}
 
     /// Excludes longer keys that begin with `bound`, since etcd keys have no terminator.
     @Override
-    byte[] behind(byte[] bound) {
+    byte[] endOfValue(byte[] bound) {
         return Arrays.copyOf(bound, bound.length + 1);
     }
 }

@@ -31,20 +31,20 @@ final class ForeignKeyChecks {
     private final Execution execution;
     private final TableLayouts layouts;
     private final RowNumbers numbers;
-    private final Map<Integer, Involved> involved = new HashMap<>();
+    private final Map<Integer, TableForeignKeys> foreignKeys = new HashMap<>();
     private final Map<Integer, TableWriter> writers = new HashMap<>();
-    private final Deque<Runnable> due = new ArrayDeque<>();
+    private final Deque<Runnable> queuedChecks = new ArrayDeque<>();
     final KeyConversion conversion;
-    private final Map<Integer, TableTriggers.Whole> armed = new HashMap<>();
+    private final Map<Integer, TableTriggers.StatementState> triggerStates = new HashMap<>();
 
     private final Deque<Runnable> triggers = new ArrayDeque<>();
     private final ParentCheck parents;
     private final ReferentialActions children;
-    private final CurrentTables present;
+    private final CurrentTables currentTables;
     private boolean isWriting;
 
     /// A table's own foreign keys, and the foreign keys that refer to the table.
-    private record Involved(List<Constraint> own, List<Reference> references) {}
+    private record TableForeignKeys(List<Constraint> own, List<Reference> references) {}
 
     /// A foreign key together with the referencing table.
     record Reference(Relation child, Constraint constraint) {}
@@ -56,7 +56,7 @@ final class ForeignKeyChecks {
         conversion = new KeyConversion(execution);
         parents = new ParentCheck(execution, this, true);
         children = new ReferentialActions(execution, this);
-        present = new CurrentTables(execution);
+        currentTables = new CurrentTables(execution);
     }
 
     TableLayout layout(Relation table) {
@@ -71,7 +71,7 @@ final class ForeignKeyChecks {
 
     private TableWriter newWriter(Relation table) {
         beginWriting(children, table);
-        present.checkWritable(table);
+        currentTables.checkWritable(table);
         var rules = execution.env().engine().tableRules().of(table);
         return new TableWriter(layout(table), rules, execution, numbers, this);
     }
@@ -98,25 +98,25 @@ final class ForeignKeyChecks {
 
     /// Locks a table in which parents or children will be looked up. Throws 40001 if concurrent DDL
     /// has changed it.
-    private void keep(int table) {
-        if (!keep(execution.transaction(), table)) {
+    private void lockForLookup(int table) {
+        if (!lockForLookup(execution.transaction(), table)) {
             throw CurrentTables.changed(
                     Objects.requireNonNull(execution.catalog().relation(table)));
         }
     }
 
     /// Takes the table's ROW SHARE lock. Returns false if concurrent DDL has changed the table.
-    static boolean keep(Transaction transaction, int table) {
+    static boolean lockForLookup(Transaction transaction, int table) {
         return transaction
                 .tables()
                 .use(table, CatalogKeys.relation(table).bytes(), TableLockMode.ROW_SHARE);
     }
 
-    private Involved involved(Relation table) {
-        return involved.computeIfAbsent(table.oid(), _ -> find(table));
+    private TableForeignKeys foreignKeys(Relation table) {
+        return foreignKeys.computeIfAbsent(table.oid(), _ -> find(table));
     }
 
-    private Involved find(Relation table) {
+    private TableForeignKeys find(Relation table) {
         var own =
                 table.constraints().stream()
                         .filter(c -> c.kind() == ConstraintKind.FOREIGN_KEY)
@@ -130,31 +130,37 @@ final class ForeignKeyChecks {
                 }
             }
         }
-        boolean isResting =
+        boolean areDisabled =
                 (!own.isEmpty() || !references.isEmpty()) && execution.env().isReplicaSession();
-        return isResting ? new Involved(List.of(), List.of()) : new Involved(own, references);
+        return areDisabled
+                ? new TableForeignKeys(List.of(), List.of())
+                : new TableForeignKeys(own, references);
     }
 
     void inserted(TableLayout layout, @Nullable Object[] row) {
-        for (var constraint : involved(layout.table()).own) {
-            owe(constraint, layout, row);
+        for (var constraint : foreignKeys(layout.table()).own) {
+            queueParentCheck(constraint, layout, row);
         }
     }
 
-    private void owe(Constraint constraint, TableLayout layout, @Nullable Object[] row) {
+    private void queueParentCheck(
+            Constraint constraint, TableLayout layout, @Nullable Object[] row) {
         @Nullable Object[] values = values(constraint.columns(), row);
         if (parents.isNeeded(constraint, layout, values)) {
-            keep(Objects.requireNonNull(constraint.foreign()).table());
-            later(constraint, layout.table().oid(), () -> checkParent(constraint, layout, values));
+            lockForLookup(Objects.requireNonNull(constraint.foreign()).table());
+            queueCheck(
+                    constraint,
+                    layout.table().oid(),
+                    () -> checkParent(constraint, layout, values));
         }
     }
 
     private void checkParent(Constraint constraint, TableLayout child, @Nullable Object[] values) {
-        var reference = present.find(child.table().oid(), constraint);
+        var reference = currentTables.find(child.table().oid(), constraint);
         if (reference == null) {
             return;
         }
-        var parent = present.find(foreign(reference).table());
+        var parent = currentTables.find(foreign(reference).table());
         if (parent == null) {
             throw CurrentTables.changed(child.table());
         }
@@ -162,10 +168,10 @@ final class ForeignKeyChecks {
     }
 
     void updated(TableLayout layout, @Nullable Object[] before, @Nullable Object[] now) {
-        var found = involved(layout.table());
+        var found = foreignKeys(layout.table());
         for (var constraint : found.own) {
             if (differ(layout, constraint.columns(), before, now)) {
-                owe(constraint, layout, now);
+                queueParentCheck(constraint, layout, now);
             }
         }
         for (var reference : found.references) {
@@ -177,21 +183,22 @@ final class ForeignKeyChecks {
                                     .anyMatch(
                                             c -> !ValueIdentity.isSame(before[c - 1], now[c - 1]));
             if (isRespelled || differ(layout, columns, before, now)) {
-                gone(layout, reference, values(columns, before), values(columns, now));
+                queueForRemovedKey(
+                        layout, reference, values(columns, before), values(columns, now));
             }
         }
     }
 
     void deleted(TableLayout layout, @Nullable Object[] row) {
-        for (var reference : involved(layout.table()).references) {
-            gone(layout, reference, values(foreign(reference).columns(), row), null);
+        for (var reference : foreignKeys(layout.table()).references) {
+            queueForRemovedKey(layout, reference, values(foreign(reference).columns(), row), null);
         }
     }
 
     /// Queues the check or action for a referenced key that was updated or deleted.
     ///
     /// @param now the key's new values, or null if the row was deleted
-    private void gone(
+    private void queueForRemovedKey(
             TableLayout parent,
             Reference reference,
             @Nullable Object[] key,
@@ -201,55 +208,57 @@ final class ForeignKeyChecks {
                 return;
             }
         }
-        keep(reference.child.oid());
+        lockForLookup(reference.child.oid());
         ForeignKeyAction action =
                 now == null ? foreign(reference).onDelete() : foreign(reference).onUpdate();
         if (action == ForeignKeyAction.NO_ACTION) {
-            later(
+            queueCheck(
                     reference.constraint,
                     parent.table().oid(),
-                    refusal(parent, reference, key, true));
+                    childCheck(parent, reference, key, true));
         } else if (action == ForeignKeyAction.RESTRICT) {
-            due.add(refusal(parent, reference, key, false));
+            queuedChecks.add(childCheck(parent, reference, key, false));
         } else {
-            due.add(ifStill(reference, still -> follow(parent, still, key, now, action)));
+            queuedChecks.add(
+                    unlessDropped(reference, still -> runAction(parent, still, key, now, action)));
             if (action == ForeignKeyAction.SET_DEFAULT) {
                 // A child whose default equals the removed key still refers to that key.
-                due.add(refusal(parent, reference, key, true));
+                queuedChecks.add(childCheck(parent, reference, key, true));
             }
         }
     }
 
-    private Runnable refusal(
+    private Runnable childCheck(
             TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
-        return ifStill(reference, still -> children.refuse(parent, still, key, isLenient));
+        return unlessDropped(
+                reference, still -> children.checkNoChildren(parent, still, key, isLenient));
     }
 
     /// Wraps an action so that it sees the current child table, and is skipped if the foreign key
     /// has been dropped by then.
-    private Runnable ifStill(Reference reference, Consumer<Reference> action) {
+    private Runnable unlessDropped(Reference reference, Consumer<Reference> action) {
         return () -> {
-            var still = present.find(reference.child.oid(), reference.constraint);
+            var still = currentTables.find(reference.child.oid(), reference.constraint);
             if (still != null) {
                 action.accept(still);
             }
         };
     }
 
-    private void follow(
+    private void runAction(
             TableLayout parent,
             Reference reference,
             @Nullable Object[] key,
             @Nullable Object @Nullable [] now,
             ForeignKeyAction action) {
         parents.expectChanges();
-        children.follow(parent, reference, key, now, action);
+        children.runAction(parent, reference, key, now, action);
     }
 
     /// Returns whether `child` has a row with these values now.
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
         // The table may have lost an index meanwhile.
-        var now = Objects.requireNonNull(present.find(child.oid()));
+        var now = Objects.requireNonNull(currentTables.find(child.oid()));
         return !children.find(
                         new Reference(now, constraint), values, Transaction.Strength.KEY_SHARE)
                 .isEmpty();
@@ -267,7 +276,7 @@ final class ForeignKeyChecks {
     /// deferred.
     ///
     /// @param table the table that must not be altered while the check waits; 0 for none
-    void later(Constraint constraint, int table, Runnable check) {
+    void queueCheck(Constraint constraint, int table, Runnable check) {
         boolean isDeferred =
                 constraint.isDeferrable()
                         && execution
@@ -277,20 +286,20 @@ final class ForeignKeyChecks {
         if (isDeferred) {
             Runnable anew =
                     () -> {
-                        parents.forget();
+                        parents.clearCache();
                         check.run();
                     };
             execution.transaction().deferred().add(constraint.oid(), table, anew);
         } else {
-            due.add(check);
+            queuedChecks.add(check);
         }
     }
 
     /// Runs the queued checks and actions, then the AFTER triggers. A referential action may write
     /// rows and so queue more.
-    void settle() {
+    void runQueued() {
         var transaction = execution.transaction();
-        runAll(due);
+        runAll(queuedChecks);
         transaction.tables().endWriting(children);
         writers.clear();
         runAll(triggers);
@@ -318,17 +327,18 @@ final class ForeignKeyChecks {
                         layout,
                         execution,
                         this,
-                        armed.computeIfAbsent(table.oid(), _ -> new TableTriggers.Whole()));
+                        triggerStates.computeIfAbsent(
+                                table.oid(), _ -> new TableTriggers.StatementState()));
     }
 
     /// Removes a trigger call from the queue.
-    void cancel(Runnable call) {
+    void cancelTrigger(Runnable call) {
         triggers.removeLastOccurrence(call);
     }
 
     /// Queues an AFTER trigger. It runs behind the statement's foreign key checks, or before the
     /// commit if it is deferred.
-    void afterwards(Relation table, Relation.Trigger trigger, Runnable call) {
+    void queueTrigger(Relation table, Relation.Trigger trigger, Runnable call) {
         boolean isDeferred =
                 trigger.isDeferrable()
                         && execution
@@ -339,7 +349,7 @@ final class ForeignKeyChecks {
             execution.env().session().backend().checkNotRestricted("fire deferred trigger");
             Runnable unlessDropped =
                     () -> {
-                        if (present.hasTrigger(table.oid(), trigger.oid())) {
+                        if (currentTables.hasTrigger(table.oid(), trigger.oid())) {
                             call.run();
                         }
                     };

@@ -4,7 +4,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import org.jspecify.annotations.Nullable;
 
 /// Computes the values of one index from a row, and whether a partial index contains the row.
@@ -56,7 +56,7 @@ final class IndexEntryBuilder {
     }
 
     /// Returns the stored key of a unique entry with these values.
-    byte[] uniqueKey(KeySink sink, @Nullable Object[] values) {
+    byte[] uniqueKey(KeyBuilder sink, @Nullable Object[] values) {
         sink.truncate(0);
         return keys.prefix(sink, values, values.length).toByteArray();
     }

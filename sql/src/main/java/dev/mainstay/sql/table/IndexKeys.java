@@ -2,8 +2,8 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.kind.TypeKind;
-import dev.mainstay.sql.row.KeyForm;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.row.KeyEncoder;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ public class IndexKeys {
 
     private final Relation.Index index;
     private final int storage;
-    private final List<KeyForm> forms = new ArrayList<>();
+    private final List<KeyEncoder> forms = new ArrayList<>();
 
     IndexKeys(Relation.Index index, int storage, IntFunction<PgType> typeOf) {
         this.index = index;
@@ -36,7 +36,7 @@ public class IndexKeys {
             while (type.kind() == TypeKind.DOMAIN) {
                 type = typeOf.apply(type.base());
             }
-            forms.add(KeyForm.of(type, part.keyVersion()));
+            forms.add(KeyEncoder.of(type, part.keyVersion()));
         }
     }
 
@@ -46,7 +46,7 @@ public class IndexKeys {
 
     /// Writes the prefix of all keys whose first `count` columns have these values. With all
     /// columns, the prefix is the key of a unique entry.
-    public KeySink prefix(KeySink sink, @Nullable Object[] values, int count) {
+    public KeyBuilder prefix(KeyBuilder sink, @Nullable Object[] values, int count) {
         sink.int1(Keyspace.TABLE).int4(storage);
         for (int i = 0; i < count; i++) {
             column(sink, i, values[i]);
@@ -55,39 +55,39 @@ public class IndexKeys {
     }
 
     /// Writes one column.
-    void column(KeySink sink, int place, @Nullable Object value) {
-        var part = index.parts().get(place);
+    void column(KeyBuilder sink, int position, @Nullable Object value) {
+        var part = index.parts().get(position);
         if (value == null) {
             sink.int1(part.areNullsFirst() ? 0 : 2);
             return;
         }
         sink.int1(1);
         int begin = sink.length();
-        forms.get(place).write(sink, value);
+        forms.get(position).write(sink, value);
         if (part.isDescending()) {
             sink.complement(begin);
         }
     }
 
     /// Writes the prefix that all non-null values of the next column share.
-    void anyValue(KeySink sink) {
+    void nonNullPrefix(KeyBuilder sink) {
         sink.int1(1);
     }
 
     /// Returns the exclusive end of the entries that have the column values encoded in `bound`.
-    byte[] behind(byte[] bound) {
-        return after(bound);
+    byte[] endOfValue(byte[] bound) {
+        return endOfPrefix(bound);
     }
 
     /// Returns whether two rows with these values may never exist together, not even within a
     /// statement.
     boolean isUnique(@Nullable Object[] values) {
-        return !index.isDeferrable() && isKey(values);
+        return !index.isDeferrable() && isConstrained(values);
     }
 
     /// Returns whether two rows with these values violate a unique constraint, be it immediate or
     /// deferrable.
-    boolean isKey(@Nullable Object[] values) {
+    boolean isConstrained(@Nullable Object[] values) {
         if (!index.isUnique()) {
             return false;
         }
@@ -104,12 +104,12 @@ public class IndexKeys {
     /// Returns the entry for the row with key `rowKey`.
     Entry entry(@Nullable Object[] values, byte[] rowKey) {
         var suffix = TableLayout.suffix(rowKey);
-        var sink = prefix(new KeySink(), values, values.length);
+        var sink = prefix(new KeyBuilder(), values, values.length);
         if (isUnique(values)) {
-            var value = new KeySink().int1(IN_VALUE).raw(suffix).toByteArray();
+            var value = new KeyBuilder().int1(IN_VALUE).raw(suffix).toByteArray();
             return new Entry(sink.toByteArray(), value, true);
         }
-        var value = new KeySink().int1(IN_KEY).int4(suffix.length).toByteArray();
+        var value = new KeyBuilder().int1(IN_KEY).int4(suffix.length).toByteArray();
         return new Entry(sink.raw(suffix).toByteArray(), value, false);
     }
 
@@ -120,7 +120,7 @@ public class IndexKeys {
     ///
     /// @param rows the table's storage number
     static byte[] rowKey(int rows, byte[] key, byte[] value, int offset) {
-        var sink = TableLayout.begin(new KeySink(), rows);
+        var sink = TableLayout.begin(new KeyBuilder(), rows);
         if (value[offset] == IN_VALUE) {
             sink.raw(value, offset + 1, value.length - offset - 1);
         } else {
@@ -134,7 +134,7 @@ public class IndexKeys {
     }
 
     /// Returns the exclusive end of all keys that begin with `prefix`.
-    static byte[] after(byte[] prefix) {
+    static byte[] endOfPrefix(byte[] prefix) {
         var end = prefix.clone();
         int last = end.length - 1;
         while (end[last] == (byte) 0xFF) {

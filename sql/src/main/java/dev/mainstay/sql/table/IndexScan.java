@@ -6,7 +6,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.type.PgArray;
@@ -24,7 +24,7 @@ final class IndexScan implements Rows {
     private final Execution execution;
     private final TableLayout layout;
     private final IndexKeys keys;
-    private final RowShape shape;
+    private final ScanProjection shape;
     private final TableCounts.Counts counts;
 
     /// Rows that were read and are not yet in `counts`.
@@ -60,7 +60,7 @@ final class IndexScan implements Rows {
         this.layout = layout;
         keys = layout.keys(plan.index().oid());
         isOutdated = KeyVersions.isOutdated(plan.index(), execution.catalog());
-        shape = new RowShape(layout, plan.columns());
+        shape = new ScanProjection(layout, plan.columns());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
         equal = Evaluators.compile(plan.equal(), execution);
         anyOf = plan.anyOf() == null ? null : Evaluators.compile(plan.anyOf(), execution);
@@ -84,8 +84,8 @@ final class IndexScan implements Rows {
                 return null;
             }
             if (readsAll) {
-                var prefix = keys.prefix(new KeySink(), values, 0).toByteArray();
-                entries = scan(prefix, IndexKeys.after(prefix));
+                var prefix = keys.prefix(new KeyBuilder(), values, 0).toByteArray();
+                entries = scan(prefix, IndexKeys.endOfPrefix(prefix));
             } else if (isWholeKey()) {
                 @Nullable Object @Nullable [] row = single();
                 if (row != null) {
@@ -132,10 +132,10 @@ final class IndexScan implements Rows {
         }
         var found = (PgArray) array;
         var codec = found.elementType().codec();
-        boolean isTurned =
+        boolean isReversed =
                 keys.index().parts().get(equal.length).isDescending() != plan.isBackward();
         Object[] sorted = Arrays.stream(found.elements()).filter(Objects::nonNull).toArray();
-        Arrays.sort(sorted, (a, b) -> isTurned ? codec.compare(b, a) : codec.compare(a, b));
+        Arrays.sort(sorted, (a, b) -> isReversed ? codec.compare(b, a) : codec.compare(a, b));
         int count = 0;
         for (var element : sorted) {
             if (count == 0 || codec.compare(sorted[count - 1], element) != 0) {
@@ -150,7 +150,7 @@ final class IndexScan implements Rows {
     }
 
     private @Nullable Object @Nullable [] single() {
-        var key = keys.prefix(new KeySink(), values, values.length).toByteArray();
+        var key = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
         var transaction = execution.transaction();
         var row = transaction.get(key);
         if (row != null && !keys.index().holdsRows()) {
@@ -191,30 +191,32 @@ final class IndexScan implements Rows {
     /// Opens a cursor over the entries with the current values and bounds. Returns null if no entry
     /// can match.
     private @Nullable KeyCursor open() {
-        var prefix = keys.prefix(new KeySink(), values, values.length).toByteArray();
+        var prefix = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
         if (from == null && to == null) {
-            return scan(prefix, IndexKeys.after(prefix));
+            return scan(prefix, IndexKeys.endOfPrefix(prefix));
         }
         var low = from == null ? null : from.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
         var high = to == null ? null : to.value(Evaluator.NO_ROW, Evaluator.NO_ROW);
         if ((from != null && low == null) || (to != null && high == null)) {
             return null;
         }
-        boolean isTurned = keys.index().parts().get(values.length).isDescending();
-        var first = isTurned ? plan.to() : plan.from();
-        var last = isTurned ? plan.from() : plan.to();
-        var begin = bound(prefix, isTurned ? high : low);
-        var end = bound(prefix, isTurned ? low : high);
+        boolean isReversed = keys.index().parts().get(values.length).isDescending();
+        var first = isReversed ? plan.to() : plan.from();
+        var last = isReversed ? plan.from() : plan.to();
+        var begin = bound(prefix, isReversed ? high : low);
+        var end = bound(prefix, isReversed ? low : high);
         // A non-null value begins with the byte 1, so a missing bound still excludes NULLs.
         return scan(
-                first == null || first.isInclusive() ? begin : keys.behind(begin),
-                last == null ? IndexKeys.after(end) : last.isInclusive() ? keys.behind(end) : end);
+                first == null || first.isInclusive() ? begin : keys.endOfValue(begin),
+                last == null
+                        ? IndexKeys.endOfPrefix(end)
+                        : last.isInclusive() ? keys.endOfValue(end) : end);
     }
 
     private byte[] bound(byte[] prefix, @Nullable Object value) {
-        var sink = new KeySink().raw(prefix);
+        var sink = new KeyBuilder().raw(prefix);
         if (value == null) {
-            keys.anyValue(sink);
+            keys.nonNullPrefix(sink);
         } else {
             keys.column(sink, values.length, value);
         }

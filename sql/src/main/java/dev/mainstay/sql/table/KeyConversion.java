@@ -38,17 +38,19 @@ final class KeyConversion {
         var cast = BuiltInCasts.of(from, to);
         return cast != null && cast.context() == CastContext.IMPLICIT
                 ? cast(value, from, to)
-                : common(value, child, parent);
+                : convertExactly(value, child, parent);
     }
 
     /// Returns a value of the child's type that equals the parent's value, or null if there is
     /// none. It is the only such value if the types [#areOneToOne].
     @Nullable Object toChild(@Nullable Object value, PgType parent, PgType child) {
-        return value == null || base(parent) == base(child) ? value : common(value, parent, child);
+        return value == null || base(parent) == base(child)
+                ? value
+                : convertExactly(value, parent, child);
     }
 
     /// Converts a value without loss. Returns null if the target type cannot represent it.
-    private @Nullable Object common(Object value, PgType from, PgType to) {
+    private @Nullable Object convertExactly(Object value, PgType from, PgType to) {
         try {
             var there = cast(value, base(from), base(to));
             var back = there == null ? null : cast(there, base(to), base(from));

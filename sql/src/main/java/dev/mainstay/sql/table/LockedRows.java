@@ -25,7 +25,8 @@ final class LockedRows implements Rows {
         for (var lock : plan.locks()) {
             var layout = layouts.of(lock.table(), execution::type);
             locks.add(
-                    new RowLock(layout, lock.keyColumn(), lock.waiting(), execution.transaction()));
+                    new RowLock(
+                            layout, lock.keyColumn(), lock.waitPolicy(), execution.transaction()));
             strengths.add(strength(lock.strength()));
         }
         tables = plan.recheck().tables();
@@ -60,7 +61,7 @@ final class LockedRows implements Rows {
     private @Nullable Object @Nullable [] lock(@Nullable Object[] read) {
         boolean isChanged = false;
         for (int i = 0; i < locks.size(); i++) {
-            switch (locks.get(i).take(read, strengths.get(i))) {
+            switch (locks.get(i).lockAndRecord(read, strengths.get(i))) {
                 case UNCHANGED -> {}
                 case CHANGED -> isChanged = true;
                 case DELETED -> {

@@ -33,7 +33,7 @@ final class MergedRows implements Rows {
     private final RecheckRun recheck;
     private final List<Step> steps = new ArrayList<>();
     private boolean hasBegun;
-    private boolean isOver;
+    private boolean isDone;
 
     private record Step(Plan.MergeStep plan, @Nullable Evaluator condition, Evaluator[] values) {}
 
@@ -76,14 +76,14 @@ final class MergedRows implements Rows {
                 writer.triggers.begin(plan);
             }
         }
-        while (!isOver) {
+        while (!isDone) {
             @Nullable Object @Nullable [] read = input.next();
             if (read == null) {
-                isOver = true;
+                isDone = true;
                 if (writer.triggers != null) {
                     writer.triggers.end(plan);
                 }
-                execution.whenWritten(foreignKeys::settle);
+                execution.whenWritten(foreignKeys::runQueued);
                 return null;
             }
             if (merge(read.clone())) {
@@ -103,7 +103,7 @@ final class MergedRows implements Rows {
         }
         boolean isDelete = step.plan.command() == Query.Command.DELETE;
         boolean isWritten =
-                switch (lock.take(read, isDelete ? Strength.REMOVAL : Strength.REWRITE)) {
+                switch (lock.lockAndRecord(read, isDelete ? Strength.REMOVAL : Strength.REWRITE)) {
                     case UNCHANGED -> write(step, read);
                     case CHANGED -> mergeAgain(recheck.run(read), read);
                     case DELETED, BUSY -> mergeAgain(null, read);
@@ -111,7 +111,7 @@ final class MergedRows implements Rows {
                             throw affectedTwice(
                                     isDelete ? TriggerEvent.DELETE : TriggerEvent.UPDATE);
                 };
-        lock.leaveUnwritten();
+        lock.downgradeLock();
         return isWritten;
     }
 
@@ -142,7 +142,7 @@ final class MergedRows implements Rows {
             case INSERT -> {
                 @Nullable Object[] added = new @Nullable Object[plan.table().columns().size()];
                 fill(step, row, added);
-                if (!writer.prepare(TriggerEvent.INSERT, null, added)) {
+                if (!writer.fireBeforeRow(TriggerEvent.INSERT, null, added)) {
                     return false;
                 }
                 writer.complete(added);
@@ -153,7 +153,7 @@ final class MergedRows implements Rows {
                 @Nullable Object[] before = lock.lockedRow();
                 @Nullable Object[] now = before.clone();
                 fill(step, row, now);
-                if (!writer.prepare(TriggerEvent.UPDATE, key, before, now)) {
+                if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
                     return false;
                 }
                 writer.complete(now);
@@ -162,7 +162,7 @@ final class MergedRows implements Rows {
             case DELETE -> {
                 var key = lock.key();
                 @Nullable Object[] before = lock.lockedRow();
-                if (!writer.prepare(TriggerEvent.DELETE, key, before, null)) {
+                if (!writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
                     return false;
                 }
                 writer.delete(key, before);

@@ -38,7 +38,7 @@ final class ModifiedRows implements Rows {
     private @Nullable RecheckRun recheck;
 
     private boolean hasBegun;
-    private boolean isOver;
+    private boolean isDone;
 
     ModifiedRows(
             Plan.Modify plan,
@@ -87,19 +87,19 @@ final class ModifiedRows implements Rows {
             hasBegun = true;
             triggers.begin(plan);
         }
-        while (!isOver) {
+        while (!isDone) {
             @Nullable Object @Nullable [] row = ahead == null ? copy(input.next()) : ahead.next();
             if (row == null) {
-                isOver = true;
+                isDone = true;
                 if (triggers != null) {
                     triggers.end(plan);
                 }
-                execution.whenWritten(foreignKeys::settle);
+                execution.whenWritten(foreignKeys::runQueued);
                 return null;
             }
             @Nullable Object @Nullable [] output =
                     plan.command() == Query.Command.INSERT
-                            ? returned(insert(row), row)
+                            ? evaluateReturning(insert(row), row)
                             : change(row);
             if (output != null) {
                 return output;
@@ -113,7 +113,7 @@ final class ModifiedRows implements Rows {
     }
 
     /// Evaluates the RETURNING list. Returns null if nothing was written.
-    private @Nullable Object @Nullable [] returned(
+    private @Nullable Object @Nullable [] evaluateReturning(
             @Nullable Object @Nullable [] written, @Nullable Object[] row) {
         if (written == null) {
             return null;
@@ -127,16 +127,16 @@ final class ModifiedRows implements Rows {
 
     /// Returns the inserted or updated row, or null if nothing was written.
     private @Nullable Object @Nullable [] insert(@Nullable Object[] row) {
-        if (!writer.prepare(TriggerEvent.INSERT, null, row)) {
+        if (!writer.fireBeforeRow(TriggerEvent.INSERT, null, row)) {
             return null;
         }
         writer.complete(row);
         if (conflict != null) {
-            var clash = conflict.find(row);
+            var clash = conflict.findConflict(row);
             if (clash != null) {
                 @Nullable Object @Nullable [] updated = conflict.resolve(clash, row);
                 if (updated == null) {
-                    conflict.leaveUnwritten(clash);
+                    conflict.downgradeLock(clash);
                 }
                 return updated;
             }
@@ -148,22 +148,23 @@ final class ModifiedRows implements Rows {
     /// Updates or deletes the newest version of a row. Returns the RETURNING list, or null if
     /// nothing was written.
     private @Nullable Object @Nullable [] change(@Nullable Object[] read) {
-        @Nullable Object @Nullable [] output = change(read, lock.find(read, strength));
+        @Nullable Object @Nullable [] output = change(read, lock.lockNewest(read, strength));
         if (output == null) {
-            lock.relyOnVersion();
-            lock.leaveUnwritten();
+            lock.recordVersion();
+            lock.downgradeLock();
         }
         return output;
     }
 
-    private @Nullable Object @Nullable [] change(@Nullable Object[] read, RowLock.Found found) {
+    private @Nullable Object @Nullable [] change(
+            @Nullable Object[] read, RowLock.LockResult found) {
         @Nullable Object @Nullable [] row =
                 switch (found) {
                     case UNCHANGED -> read;
                     case CHANGED -> recheck().run(read);
                     case DELETED, BUSY -> null;
                     case SELF_MODIFIED -> {
-                        checkOwn(lock.key());
+                        checkSelfModified(lock.key());
                         yield null;
                     }
                 };
@@ -172,18 +173,18 @@ final class ModifiedRows implements Rows {
         }
         @Nullable Object[] before = lock.lockedRow();
         if (plan.command() == Query.Command.DELETE) {
-            lock.relyOnVersion();
-            return returned(delete(lock.key(), before), row);
+            lock.recordVersion();
+            return evaluateReturning(delete(lock.key(), before), row);
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
             now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
         }
-        if (!writer.layout().hasSameKeys(before, now) && !lock.takeForKeyChange()) {
-            return change(read, lock.find(read, Strength.REMOVAL));
+        if (!writer.layout().hasSameKeys(before, now) && !lock.upgradeForKeyChange()) {
+            return change(read, lock.lockNewest(read, Strength.REMOVAL));
         }
-        lock.relyOnVersion();
-        return returned(update(lock.key(), before, now), row);
+        lock.recordVersion();
+        return evaluateReturning(update(lock.key(), before, now), row);
     }
 
     private RecheckRun recheck() {
@@ -197,9 +198,9 @@ final class ModifiedRows implements Rows {
 
     /// Throws 27000 if a trigger or a function has changed the row. A row that the join merely
     /// found twice is no error: the first match changes it.
-    private void checkOwn(byte[] key) {
+    private void checkSelfModified(byte[] key) {
         if (triggers != null) {
-            triggers.checkOwn(key);
+            triggers.checkSelfModified(key);
         }
         if ((triggers == null && transaction.hasCodeWritten(key))
                 || transaction.moves().endsInCode(key)) {
@@ -211,7 +212,7 @@ final class ModifiedRows implements Rows {
     }
 
     private @Nullable Object @Nullable [] delete(byte[] key, @Nullable Object[] before) {
-        if (!writer.prepare(TriggerEvent.DELETE, key, before, null)) {
+        if (!writer.fireBeforeRow(TriggerEvent.DELETE, key, before, null)) {
             return null;
         }
         writer.delete(key, before);
@@ -220,7 +221,7 @@ final class ModifiedRows implements Rows {
 
     private @Nullable Object @Nullable [] update(
             byte[] key, @Nullable Object[] before, @Nullable Object[] now) {
-        if (!writer.prepare(TriggerEvent.UPDATE, key, before, now)) {
+        if (!writer.fireBeforeRow(TriggerEvent.UPDATE, key, before, now)) {
             return null;
         }
         writer.complete(now);

@@ -6,7 +6,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Transaction.Strength;
 import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -42,7 +42,7 @@ final class ParentCheck {
 
     /// Prepares for a deferred check. Parents and children may have been deleted or rolled back
     /// since the statement.
-    void forget() {
+    void clearCache() {
         known = new HashSet<>();
         isChangeable = true;
     }
@@ -73,11 +73,11 @@ final class ParentCheck {
         var layout = keys.layout(parent);
         var index = layout.keys(constraint.index());
         @Nullable Object @Nullable [] sought =
-                inOrder(constraint, foreign, index.index(), child, layout, values);
+                toParentKey(constraint, foreign, index.index(), child, layout, values);
         var entry =
                 sought == null
                         ? null
-                        : index.prefix(new KeySink(), sought, sought.length).toByteArray();
+                        : index.prefix(new KeyBuilder(), sought, sought.length).toByteArray();
         if (entry != null && (known.contains(Key.wrap(entry)) || exists(layout, index, entry))) {
             if (known.size() < KNOWN_MAX) {
                 known.add(Key.wrap(entry));
@@ -131,7 +131,7 @@ final class ParentCheck {
 
     /// Returns the child's values in the order and with the types of the parent's index, or null if
     /// no parent can have them.
-    private @Nullable Object @Nullable [] inOrder(
+    private @Nullable Object @Nullable [] toParentKey(
             Constraint constraint,
             Relation.Foreign foreign,
             Relation.Index index,
@@ -141,11 +141,11 @@ final class ParentCheck {
         @Nullable Object[] sought = new @Nullable Object[values.length];
         for (int i = 0; i < sought.length; i++) {
             int column = index.parts().get(i).column();
-            int place = foreign.columns().indexOf(column);
+            int position = foreign.columns().indexOf(column);
             sought[i] =
                     keys.conversion.toParent(
-                            values[place],
-                            child.types().get(constraint.columns().get(place) - 1),
+                            values[position],
+                            child.types().get(constraint.columns().get(position) - 1),
                             parent.types().get(column - 1));
             if (sought[i] == null) {
                 return null;

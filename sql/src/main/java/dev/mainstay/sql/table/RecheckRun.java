@@ -34,14 +34,14 @@ final class RecheckRun {
         for (int i = 0; i < locks.size(); i++) {
             locks.get(i).putNewest(plan.tables().get(i), row);
         }
-        return givesRow(plan.join(), row) ? row : null;
+        return producesRow(plan.join(), row) ? row : null;
     }
 
-    private boolean givesRow(Recheck.Join join, @Nullable Object[] row) {
+    private boolean producesRow(Recheck.Join join, @Nullable Object[] row) {
         boolean isThere = join.kind() == JoinKind.INNER ? inner(join, row) : outer(join, row);
         if (isThere) {
             for (var column : join.computed()) {
-                row[column.place()] = evaluator(column.value()).value(row, Evaluator.NO_ROW);
+                row[column.position()] = evaluator(column.value()).value(row, Evaluator.NO_ROW);
             }
         }
         return isThere;
@@ -49,7 +49,7 @@ final class RecheckRun {
 
     private boolean inner(Recheck.Join join, @Nullable Object[] row) {
         for (var input : join.inputs()) {
-            if (!givesRow(input, row)) {
+            if (!producesRow(input, row)) {
                 return false;
             }
         }
@@ -59,11 +59,11 @@ final class RecheckRun {
     private boolean outer(Recheck.Join join, @Nullable Object[] row) {
         var left = join.inputs().getFirst();
         var right = join.inputs().getLast();
-        if (!givesRow(left, row)) {
+        if (!producesRow(left, row)) {
             setNull(left, row);
-            return join.kind() == JoinKind.FULL && givesRow(right, row);
+            return join.kind() == JoinKind.FULL && producesRow(right, row);
         }
-        if (!givesRow(right, row) || !holds(join.condition(), row)) {
+        if (!producesRow(right, row) || !holds(join.condition(), row)) {
             setNull(right, row);
         }
         return true;

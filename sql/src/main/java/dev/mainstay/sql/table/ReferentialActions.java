@@ -8,7 +8,7 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
 import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.txn.Transaction.Strength;
@@ -40,9 +40,9 @@ final class ReferentialActions {
     ///
     /// @param isLenient whether the check passes if another parent has the key by now, as for NO
     ///   ACTION
-    void refuse(
+    void checkNoChildren(
             TableLayout parent, Reference reference, @Nullable Object[] key, boolean isLenient) {
-        if (isLenient && isThere(parent, reference, key)) {
+        if (isLenient && parentExists(parent, reference, key)) {
             return;
         }
         if (find(parent, reference, key, Strength.KEY_SHARE).isEmpty()) {
@@ -73,21 +73,21 @@ final class ReferentialActions {
                         constraint.name());
     }
 
-    private boolean isThere(TableLayout parent, Reference reference, @Nullable Object[] key) {
+    private boolean parentExists(TableLayout parent, Reference reference, @Nullable Object[] key) {
         var index = parent.keys(reference.constraint().index());
         var columns = ForeignKeyChecks.foreign(reference).columns();
         @Nullable Object[] values = new @Nullable Object[key.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = key[columns.indexOf(index.index().parts().get(i).column())];
         }
-        var entry = index.prefix(new KeySink(), values, values.length).toByteArray();
+        var entry = index.prefix(new KeyBuilder(), values, values.length).toByteArray();
         return execution.transaction().getNewest(entry) != null;
     }
 
     /// Runs CASCADE, SET NULL or SET DEFAULT as the owner of the child table.
     ///
     /// @param now the key's new values, or null if its row was deleted
-    void follow(
+    void runAction(
             TableLayout parent,
             Reference reference,
             @Nullable Object[] key,
@@ -116,7 +116,7 @@ final class ReferentialActions {
                         : TriggerEvent.UPDATE;
         if (writer.triggers != null) {
             writer.triggers.setUpdated(columns);
-            writer.triggers.enter(event);
+            writer.triggers.fireBeforeStatement(event);
         }
         var strength = event == TriggerEvent.DELETE ? Strength.UPDATE : Strength.NO_KEY_UPDATE;
         for (var child : find(parent, reference, key, strength)) {
@@ -145,7 +145,7 @@ final class ReferentialActions {
             }
         }
         if (writer.triggers != null) {
-            writer.triggers.leave(event);
+            writer.triggers.queueAfterStatement(event);
         }
     }
 
@@ -156,7 +156,7 @@ final class ReferentialActions {
             TriggerEvent event,
             Child child,
             @Nullable Object @Nullable [] now) {
-        if (!writer.prepareChange(event, child.row, now)) {
+        if (!writer.fireBeforeChange(event, child.row, now)) {
             return false;
         }
         if (writer.triggers != null
@@ -268,7 +268,7 @@ final class ReferentialActions {
                 int column = index.index().parts().get(i).column();
                 values[i] = key[reference.constraint().columns().indexOf(column)];
             }
-            from = index.prefix(new KeySink(), values, values.length).toByteArray();
+            from = index.prefix(new KeyBuilder(), values, values.length).toByteArray();
         }
         var transaction = execution.transaction();
         // The range need not join the read set, because a transaction that adds a child locks its
@@ -308,7 +308,7 @@ final class ReferentialActions {
             Set<Key> except,
             int atMost) {
         var found = new ArrayList<byte[]>();
-        try (var rows = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
+        try (var rows = execution.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (found.size() < atMost && rows.next()) {
                 execution.checkCancelled();
                 var key =

@@ -21,13 +21,13 @@ final class RowLoader {
     }
 
     /// Inserts an existing row during a table rewrite, without checking its foreign keys again.
-    void addAgain(@Nullable Object[] row) {
-        writer.completeAgain(row);
-        writer.insertAgain(row);
+    void addRewritten(@Nullable Object[] row) {
+        writer.completeRewritten(row);
+        writer.insertRewritten(row);
     }
 
     /// Runs the checks that are due after the last row.
     void finish() {
-        foreignKeys.settle();
+        foreignKeys.runQueued();
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RowLock {
 
     /// The result of locking a row, like PostgreSQL's `TM_Result`.
-    enum Found {
+    enum LockResult {
         /// The row is locked, and the version that was read is still valid.
         UNCHANGED,
         /// The row is locked in a newer version, which must pass a [RecheckRun].
@@ -34,42 +34,43 @@ final class RowLock {
     private final Transaction transaction;
     private final TableLayout layout;
     private final int keyColumn;
-    private final LockWaitPolicy waiting;
+    private final LockWaitPolicy waitPolicy;
 
-    /// The last result of [#take]. The fields below hold that row's key, version and lock strength.
-    private Found found = Found.UNCHANGED;
+    /// The last result of [#lockAndRecord]. The fields below hold that row's key, version and lock
+    /// strength.
+    private LockResult found = LockResult.UNCHANGED;
 
     private byte[] key = {};
     private @Nullable Row newest;
     private Strength taken = Strength.KEY_SHARE;
 
-    RowLock(TableLayout layout, int keyColumn, LockWaitPolicy waiting, Transaction transaction) {
+    RowLock(TableLayout layout, int keyColumn, LockWaitPolicy waitPolicy, Transaction transaction) {
         this.transaction = transaction;
         this.layout = layout;
         this.keyColumn = keyColumn;
-        this.waiting = waiting;
+        this.waitPolicy = waitPolicy;
     }
 
     /// Locks the table's row within a row of the plan, and adds its version to the read set.
     ///
     /// @param row has no key if the table is on the null side of an outer join
-    Found take(@Nullable Object[] row, Strength strength) {
-        var result = find(row, strength);
-        relyOnVersion();
+    LockResult lockAndRecord(@Nullable Object[] row, Strength strength) {
+        var result = lockNewest(row, strength);
+        recordVersion();
         return result;
     }
 
-    /// Locks like [#take], but leaves the read set alone. A caller that keeps the lock must call
-    /// [#relyOnVersion].
-    Found find(@Nullable Object[] row, Strength strength) {
+    /// Locks like [#lockAndRecord], but leaves the read set alone. A caller that keeps the lock
+    /// must call [#recordVersion].
+    LockResult lockNewest(@Nullable Object[] row, Strength strength) {
         newest = null;
         taken = strength;
-        found = Found.UNCHANGED;
+        found = LockResult.UNCHANGED;
         if (row[keyColumn] instanceof byte[] read) {
             key = read;
             found = follow(row[keyColumn + 1] instanceof Long revision ? revision : 0, strength);
         }
-        if ((found == Found.CHANGED || found == Found.DELETED) && hasFixedSnapshot()) {
+        if ((found == LockResult.CHANGED || found == LockResult.DELETED) && hasFixedSnapshot()) {
             throw new SqlException(
                     SqlState.T_R_SERIALIZATION_FAILURE,
                     "could not serialize access due to concurrent update");
@@ -81,8 +82,8 @@ final class RowLock {
     /// While it waits, the statement must not hold the weaker lock: a holder of FOR KEY SHARE may
     /// yet update the row.
     ///
-    /// @return false if the row has changed during the wait, so that [#find] must run again
-    boolean takeForKeyChange() {
+    /// @return false if the row has changed during the wait, so that [#lockNewest] must run again
+    boolean upgradeForKeyChange() {
         taken = Strength.REMOVAL;
         if (transaction.lock(key, taken, Wait.NEVER)) {
             return true;
@@ -95,7 +96,7 @@ final class RowLock {
 
     /// Weakens the lock of a row that the statement has not written to FOR UPDATE or FOR NO KEY
     /// UPDATE, so that an INSERT of its key does not wait.
-    void leaveUnwritten() {
+    void downgradeLock() {
         transaction
                 .writerLocks()
                 .unlockForWriting(
@@ -111,7 +112,7 @@ final class RowLock {
     /// row is followed too.
     ///
     /// @param seen the revision that was read; 0 for this transaction's own write
-    private Found follow(long seen, Strength strength) {
+    private LockResult follow(long seen, Strength strength) {
         long since = seen;
         boolean mayKeepVersion = strength == Strength.KEY_SHARE;
         while (true) {
@@ -119,25 +120,25 @@ final class RowLock {
             // FOR KEY SHARE waits only for FOR UPDATE, whose holder's changes all count.
             mayKeepVersion =
                     mayKeepVersion && !isWritten && transaction.lock(key, strength, Wait.NEVER);
-            if (!isWritten && !mayKeepVersion && !lock(strength)) {
-                return Found.BUSY;
+            if (!isWritten && !mayKeepVersion && !acquire(strength)) {
+                return LockResult.BUSY;
             }
             var now = transaction.getNewest(key);
             boolean isSame = seen == 0 || (since == seen && now != null && now.revision() == seen);
             var move = isSame ? null : transaction.moves().find(key, since);
             if (move == null && isWritten) {
-                return Found.SELF_MODIFIED;
+                return LockResult.SELF_MODIFIED;
             }
             if (move == null && now != null) {
                 newest = now;
                 boolean isEnough = isSame || (mayKeepVersion && since == seen && hasSameKeys(now));
-                return isEnough ? Found.UNCHANGED : Found.CHANGED;
+                return isEnough ? LockResult.UNCHANGED : LockResult.CHANGED;
             }
             if (now == null) {
                 transaction.forgetLock(key);
             }
             if (move == null || move.to() == null) {
-                return Found.DELETED;
+                return LockResult.DELETED;
             }
             key = move.to();
             since = move.revision();
@@ -145,7 +146,7 @@ final class RowLock {
     }
 
     /// Adds the locked version, if there is one, to the transaction's read set.
-    void relyOnVersion() {
+    void recordVersion() {
         if (newest != null && taken == Strength.KEY_SHARE) {
             transaction.expectPresent(key);
         } else if (newest != null) {
@@ -161,12 +162,12 @@ final class RowLock {
     }
 
     /// Takes the lock by the wait policy. Returns false if SKIP LOCKED skips the row.
-    private boolean lock(Strength strength) {
+    private boolean acquire(Strength strength) {
         if (transaction.lock(
-                key, strength, waiting == LockWaitPolicy.BLOCK ? Wait.BLOCK : Wait.NEVER)) {
+                key, strength, waitPolicy == LockWaitPolicy.BLOCK ? Wait.BLOCK : Wait.NEVER)) {
             return true;
         }
-        if (waiting == LockWaitPolicy.SKIP_LOCKED) {
+        if (waitPolicy == LockWaitPolicy.SKIP_LOCKED) {
             return false;
         }
         throw new SqlException(
@@ -174,22 +175,22 @@ final class RowLock {
                 "could not obtain lock on row in relation \"%s\"".formatted(layout.table().name()));
     }
 
-    /// Replaces the table's columns in a row of the plan if [#take] found a newer version. A
-    /// deleted row loses its key, like the missing side of an outer join.
+    /// Replaces the table's columns in a row of the plan if [#lockAndRecord] found a newer version.
+    /// A deleted row loses its key, like the missing side of an outer join.
     void putNewest(Recheck.Table table, @Nullable Object[] row) {
-        if (found == Found.DELETED) {
+        if (found == LockResult.DELETED) {
             row[keyColumn] = null;
-        } else if (found == Found.CHANGED) {
+        } else if (found == LockResult.CHANGED) {
             @Nullable Object[] values =
-                    new RowShape(layout, table.attributes())
+                    new ScanProjection(layout, table.attributes())
                             .of(key, Objects.requireNonNull(newest));
             for (int i = 0; i < values.length; i++) {
-                row[table.places()[i]] = values[i];
+                row[table.positions()[i]] = values[i];
             }
         }
     }
 
-    /// Returns the key under which [#take] found the last row.
+    /// Returns the key under which [#lockAndRecord] found the last row.
     byte[] key() {
         return key;
     }

@@ -1,7 +1,7 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Keyspace;
@@ -25,7 +25,11 @@ public final class RowNumbers {
 
     long next(Relation table) {
         var counter =
-                new KeySink().int1(Keyspace.CATALOG).int1(ROWS).int4(table.storage()).toByteArray();
+                new KeyBuilder()
+                        .int1(Keyspace.CATALOG)
+                        .int1(ROWS)
+                        .int4(table.storage())
+                        .toByteArray();
         return database.take(counter, 1);
     }
 }

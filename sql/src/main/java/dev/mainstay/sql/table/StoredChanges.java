@@ -80,6 +80,6 @@ public final class StoredChanges implements ChangeTexts {
         layout.codec().decodeAll(key, row, 0, fields);
         return Types.get(Oids.RECORD)
                 .codec()
-                .format(RowShape.record(layout, fields), env.formats());
+                .format(ScanProjection.record(layout, fields), env.formats());
     }
 }

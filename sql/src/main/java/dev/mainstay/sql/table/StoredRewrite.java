@@ -40,7 +40,7 @@ public final class StoredRewrite implements TableRewrite {
         this.queries = queries;
     }
 
-    private Execution execution(Work work) {
+    private Execution execution(Context work) {
         work.env().show(work.catalog());
         var memory = StatementMemory.of(String.valueOf(work.env().setting("work_mem")));
         return new Execution(
@@ -50,20 +50,20 @@ public final class StoredRewrite implements TableRewrite {
     @Override
     public void begin(Transaction transaction, int storage) {
         var from = TableLayout.prefix(storage);
-        transaction.beginFresh(from, IndexKeys.after(from));
+        transaction.beginFresh(from, IndexKeys.endOfPrefix(from));
     }
 
     @Override
-    public void discard(Work work, int storage) {
+    public void discard(Context work, int storage) {
         var from = TableLayout.prefix(storage);
-        work.transaction().deleteRange(from, IndexKeys.after(from));
+        work.transaction().deleteRange(from, IndexKeys.endOfPrefix(from));
     }
 
     @Override
-    public boolean clear(Work work, int storage, int count) {
+    public boolean clear(Context work, int storage, int count) {
         var from = TableLayout.prefix(storage);
         var keys = new ArrayList<byte[]>();
-        try (KeyCursor rows = work.transaction().scanNewest(from, IndexKeys.after(from))) {
+        try (KeyCursor rows = work.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (rows.next()) {
                 if (keys.size() == count) {
                     return false;
@@ -75,15 +75,16 @@ public final class StoredRewrite implements TableRewrite {
         return true;
     }
 
-    private interface RowUser {
+    private interface RowVisitor {
         void take(byte[] key, @Nullable Object[] row);
     }
 
     /// Visits the newest version of every row. Each row gets a new array.
-    private void forEach(Relation table, Execution execution, RowUser user) {
+    private void forEach(Relation table, Execution execution, RowVisitor user) {
         var layout = tables.layout(table, execution);
         var from = TableLayout.prefix(table.storage());
-        try (KeyCursor rows = execution.transaction().scanNewest(from, IndexKeys.after(from))) {
+        try (KeyCursor rows =
+                execution.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (rows.next()) {
                 execution.checkCancelled();
                 @Nullable Object[] row = new @Nullable Object[layout.codec().columns()];
@@ -94,7 +95,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void fill(Work work, Relation table, Relation.Index index) {
+    public void fill(Context work, Relation table, Relation.Index index) {
         // Index expressions may call functions of the table's owner.
         work.env()
                 .session()
@@ -102,7 +103,7 @@ public final class StoredRewrite implements TableRewrite {
                 .runRestricted(table.owner(), () -> build(work, table, index));
     }
 
-    private void build(Work work, Relation table, Relation.Index index) {
+    private void build(Context work, Relation table, Relation.Index index) {
         try (var execution = execution(work)) {
             var layout = tables.layout(table, execution);
             var rules = work.env().engine().tableRules().of(table);
@@ -129,7 +130,7 @@ public final class StoredRewrite implements TableRewrite {
                                                 && DeferrableKeys.isTaken(
                                                         transaction, entries.keys(), values);
                         if (isTaken) {
-                            throw violations.duplicated(index, values);
+                            throw violations.duplicateInBuild(index, values);
                         }
                         transaction.put(entry.key(), entry.value());
                     });
@@ -138,7 +139,7 @@ public final class StoredRewrite implements TableRewrite {
 
     @Override
     public boolean hasSameKeys(
-            Work work, Relation table, Relation.Index index, Relation.Index other) {
+            Context work, Relation table, Relation.Index index, Relation.Index other) {
         try (var execution = execution(work)) {
             var rules = work.env().engine().tableRules().of(table);
             var entries =
@@ -165,7 +166,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void check(Work work, Relation table, Relation.Constraint constraint) {
+    public void check(Context work, Relation table, Relation.Constraint constraint) {
         try (var execution = execution(work)) {
             if (constraint.kind() == ConstraintKind.FOREIGN_KEY) {
                 checkParents(table, constraint, execution);
@@ -217,7 +218,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void checkNotNull(Work work, Relation table, List<Integer> columns) {
+    public void checkNotNull(Context work, Relation table, List<Integer> columns) {
         try (var execution = execution(work)) {
             forEach(
                     table,
@@ -235,7 +236,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public @Nullable Object evaluate(Work work, Expr expression) {
+    public @Nullable Object evaluate(Context work, Expr expression) {
         try (var execution = execution(work)) {
             return Evaluators.compile(expression, execution)
                     .value(Evaluator.NO_ROW, Evaluator.NO_ROW);
@@ -243,7 +244,7 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void rewrite(Work work, Relation before, Relation after, Map<Integer, Expr> values) {
+    public void rewrite(Context work, Relation before, Relation after, Map<Integer, Expr> values) {
         try (var execution = execution(work)) {
             var rules = work.env().engine().tableRules().of(after);
             var loader = tables.loader(after, rules, execution);
@@ -268,13 +269,13 @@ public final class StoredRewrite implements TableRewrite {
                                 row[column.number() - 1] = null;
                             }
                         }
-                        loader.addAgain(row);
+                        loader.addRewritten(row);
                     });
         }
     }
 
     @Override
-    public long fill(Work work, Relation table, Query query) {
+    public long fill(Context work, Relation table, Query query) {
         try (var execution = execution(work)) {
             var loader =
                     tables.loader(table, work.env().engine().tableRules().of(table), execution);

@@ -18,7 +18,7 @@ public final class StoredSizes implements TableSizes {
     private static final int SAMPLE_BYTES = 8 << 20;
 
     /// The store compresses, so a row count derived from a table's size may be off by this factor.
-    private static final int DOUBT = 10;
+    private static final int ERROR_FACTOR = 10;
 
     /// The count and size of the first rows of a key range.
     private record Sample(long rows, long bytes, boolean isWhole) {}
@@ -51,7 +51,7 @@ public final class StoredSizes implements TableSizes {
     @Override
     public long roughBytes(Relation table) {
         var prefix = TableLayout.prefix(table.storage());
-        return database.sizeOf(prefix, IndexKeys.after(prefix));
+        return database.sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class StoredSizes implements TableSizes {
     }
 
     private int pages(byte[] prefix) {
-        long bytes = database.sizeOf(prefix, IndexKeys.after(prefix));
+        long bytes = database.sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
         if (bytes == 0) {
             // The estimate overlooks small ranges.
             bytes = sample(prefix).bytes;
@@ -83,7 +83,7 @@ public final class StoredSizes implements TableSizes {
                         - activity.countSince(table.oid(), Kind.DELETED, Event.ANALYZE);
         long bySize = (long) pages(prefix) * PAGE_BYTES / (sample.bytes / sample.rows);
         // This node has not counted what was written elsewhere, or before it started.
-        boolean isPlausible = counted >= sample.rows && counted >= bySize / DOUBT;
+        boolean isPlausible = counted >= sample.rows && counted >= bySize / ERROR_FACTOR;
         return isPlausible ? counted : Math.max(sample.rows, bySize);
     }
 
@@ -92,7 +92,7 @@ public final class StoredSizes implements TableSizes {
         long rows = 0;
         long bytes = 0;
         try (var view = database.open();
-                var cursor = view.records(prefix, IndexKeys.after(prefix), false)) {
+                var cursor = view.records(prefix, IndexKeys.endOfPrefix(prefix), false)) {
             while (rows <= SAMPLE_ROWS && bytes < SAMPLE_BYTES && cursor.next()) {
                 rows++;
                 bytes += cursor.key().length + cursor.value().length;

@@ -67,7 +67,8 @@ public final class StoredTables implements TableAccess {
     /// Locks the table that a step writes, and the tables that its foreign key checks will
     /// certainly read. Returns false if concurrent DDL has changed one of them; the statement must
     /// then be planned again.
-    public static boolean claim(Plan.Modify step, Transaction transaction, CatalogView catalog) {
+    public static boolean lockTables(
+            Plan.Modify step, Transaction transaction, CatalogView catalog) {
         var table = step.table();
         if (!transaction.relyOnTable(table.oid(), table.key().bytes())) {
             return false;
@@ -75,14 +76,15 @@ public final class StoredTables implements TableAccess {
         if (step.command() == Query.Command.INSERT) {
             for (var constraint : table.constraints()) {
                 var key = constraint.foreign();
-                if (key != null && !ForeignKeyChecks.keep(transaction, key.table())) {
+                if (key != null && !ForeignKeyChecks.lockForLookup(transaction, key.table())) {
                     return false;
                 }
             }
         }
         return step.command() != Query.Command.DELETE
                 || catalog.referencing(table.oid()).stream()
-                        .allMatch(child -> ForeignKeyChecks.keep(transaction, child.oid()));
+                        .allMatch(
+                                child -> ForeignKeyChecks.lockForLookup(transaction, child.oid()));
     }
 
     @Override

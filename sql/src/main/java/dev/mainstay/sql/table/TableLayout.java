@@ -2,9 +2,9 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.row.EtcdRows;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.row.RowCodec;
-import dev.mainstay.sql.row.RowForm;
+import dev.mainstay.sql.row.RowFormat;
 import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.NamedTypes;
 import dev.mainstay.sql.type.Oids;
@@ -32,7 +32,7 @@ public final class TableLayout {
     private final Relation table;
     private final List<PgType> types;
     private final NamedTypes rowTypes;
-    private final RowForm codec;
+    private final RowFormat codec;
     private final @Nullable IndexKeys primary;
     private final List<IndexKeys> secondary;
 
@@ -85,7 +85,7 @@ public final class TableLayout {
 
     /// Returns whether the columns' user-defined types are unchanged since this layout was built.
     @SuppressWarnings("ReferenceEquality") // a changed type is another object
-    boolean isOf(IntFunction<PgType> typeOf) {
+    boolean hasCurrentTypes(IntFunction<PgType> typeOf) {
         for (var type : types) {
             if (type.oid() >= Oids.FIRST_OF_USERS && typeOf.apply(type.oid()) != type) {
                 return false;
@@ -98,7 +98,7 @@ public final class TableLayout {
         return table;
     }
 
-    public RowForm codec() {
+    public RowFormat codec() {
         return codec;
     }
 
@@ -130,7 +130,7 @@ public final class TableLayout {
     }
 
     /// Returns the prefix of the keys of all rows.
-    byte[] first() {
+    byte[] rowPrefix() {
         return table.storage() == EtcdRows.STORAGE
                 ? new byte[] {Keyspace.KV}
                 : prefix(table.storage());
@@ -139,16 +139,16 @@ public final class TableLayout {
     /// Returns the prefix of all keys of a storage number. It is also the exclusive end for the
     /// previous number.
     public static byte[] prefix(int storage) {
-        return begin(new KeySink(), storage).toByteArray();
+        return begin(new KeyBuilder(), storage).toByteArray();
     }
 
-    static KeySink begin(KeySink sink, int storage) {
+    static KeyBuilder begin(KeyBuilder sink, int storage) {
         return sink.int1(Keyspace.TABLE).int4(storage);
     }
 
     /// Returns the key of a row in a table without a primary key.
     static byte[] numbered(int storage, long number) {
-        return begin(new KeySink(), storage).int8(number).toByteArray();
+        return begin(new KeyBuilder(), storage).int8(number).toByteArray();
     }
 
     /// Returns a row's key without the prefix that all rows of the table share.

@@ -11,16 +11,17 @@ public final class TableLayouts {
 
     private static final long CACHED_BYTES_MAX = 48 << 20;
 
-    private final BoundedCache<Same, TableLayout> known = new BoundedCache<>(CACHED_BYTES_MAX);
+    private final BoundedCache<IdentityKey, TableLayout> known =
+            new BoundedCache<>(CACHED_BYTES_MAX);
 
     /// Compares descriptors by identity, because different uncommitted ones may have the same oid
     /// and version.
-    private record Same(Relation table) {
+    private record IdentityKey(Relation table) {
 
         @Override
         @SuppressWarnings("ReferenceEquality") // what it is for
         public boolean equals(@Nullable Object other) {
-            return other instanceof Same same && same.table == table;
+            return other instanceof IdentityKey same && same.table == table;
         }
 
         @Override
@@ -31,11 +32,11 @@ public final class TableLayouts {
 
     public TableLayout of(Relation table, IntFunction<PgType> typeOf) {
         // Sessions that see the same catalog share its descriptors, so most look-ups hit.
-        var layout = known.get(new Same(table));
-        if (layout == null || !layout.isOf(typeOf)) {
+        var layout = known.get(new IdentityKey(table));
+        if (layout == null || !layout.hasCurrentTypes(typeOf)) {
 
             layout = new TableLayout(table, typeOf);
-            known.put(new Same(table), layout);
+            known.put(new IdentityKey(table), layout);
         }
         return layout;
     }

@@ -14,7 +14,7 @@ final class TableScan implements Rows {
 
     private final Execution execution;
     private final TableLayout layout;
-    private final RowShape shape;
+    private final ScanProjection shape;
     private final TableCounts.Counts counts;
 
     /// Rows that were read and are not yet in `counts`.
@@ -28,15 +28,15 @@ final class TableScan implements Rows {
         this.counts = counts;
         this.execution = execution;
         this.layout = layout;
-        shape = new RowShape(layout, plan.columns());
+        shape = new ScanProjection(layout, plan.columns());
         filter = plan.filter() == null ? null : Evaluators.compile(plan.filter(), execution);
     }
 
     @Override
     public @Nullable Object @Nullable [] next() {
         if (rows == null) {
-            var from = layout.first();
-            rows = execution.transaction().scan(from, IndexKeys.after(from), false);
+            var from = layout.rowPrefix();
+            rows = execution.transaction().scan(from, IndexKeys.endOfPrefix(from), false);
         }
         while (rows.next()) {
             execution.checkCancelled();

@@ -33,11 +33,11 @@ final class TableTriggers {
     private final TableLayout layout;
     private final Relation table;
     private final Execution execution;
-    private final ForeignKeyChecks afterwards;
+    private final ForeignKeyChecks checks;
     private final TriggerCalls calls;
-    private final List<Armed> triggers = new ArrayList<>();
+    private final List<EnabledTrigger> triggers = new ArrayList<>();
 
-    private final Whole whole;
+    private final StatementState statementState;
 
     /// The attribute numbers of the columns that UPDATE sets, or null if they do not matter.
     private @Nullable List<Integer> updated;
@@ -46,7 +46,7 @@ final class TableTriggers {
     ///
     /// @param condition its WHEN clause, or null. It reads the old and the new row, each with the
     ///   whole row as an extra last column
-    private record Armed(Trigger trigger, @Nullable Evaluator condition) {}
+    private record EnabledTrigger(Trigger trigger, @Nullable Evaluator condition) {}
 
     /// The trigger state of one table that all steps of a statement share.
     ///
@@ -54,41 +54,45 @@ final class TableTriggers {
     /// @param entered the events whose BEFORE STATEMENT triggers have fired
     /// @param ends the queued AFTER STATEMENT triggers, by event
     /// @param written the keys that the statement itself has written or deleted
-    record Whole(
+    record StatementState(
             Map<TriggerEvent, TransitionRows> changes,
             Set<TriggerEvent> entered,
             Map<TriggerEvent, List<Runnable>> ends,
             Set<Key> written) {
 
-        Whole() {
+        StatementState() {
             this(new HashMap<>(), new HashSet<>(), new HashMap<>(), new HashSet<>());
         }
     }
 
     void wrote(byte[] key) {
-        whole.written.add(Key.wrap(key));
+        statementState.written.add(Key.wrap(key));
     }
 
     /// Throws 27000 if an already modified row was changed by a trigger and not by the statement
     /// itself.
-    void checkOwn(byte[] key) {
-        if (!whole.written.contains(Key.wrap(key))) {
+    void checkSelfModified(byte[] key) {
+        if (!statementState.written.contains(Key.wrap(key))) {
             throw TableWriter.changedByTrigger(TriggerEvent.UPDATE);
         }
     }
 
     TableTriggers(
-            TableLayout layout, Execution execution, ForeignKeyChecks afterwards, Whole whole) {
+            TableLayout layout,
+            Execution execution,
+            ForeignKeyChecks checks,
+            StatementState statementState) {
         this.layout = layout;
         this.table = layout.table();
         this.execution = execution;
-        this.afterwards = afterwards;
-        this.whole = whole;
+        this.checks = checks;
+        this.statementState = statementState;
         calls = execution.env().triggers();
         for (var trigger : table.triggers()) {
             if (trigger.isEnabled(execution.env().isReplicaSession())) {
                 var condition = trigger.condition();
-                triggers.add(new Armed(trigger, condition == null ? null : compile(condition)));
+                triggers.add(
+                        new EnabledTrigger(trigger, condition == null ? null : compile(condition)));
             }
         }
     }
@@ -105,26 +109,26 @@ final class TableTriggers {
     /// Fires the BEFORE STATEMENT triggers of every event that `plan` may cause.
     void begin(Plan.Modify plan) {
         for (TriggerEvent event : events(plan)) {
-            enter(event);
+            fireBeforeStatement(event);
         }
     }
 
     /// Fires an event's BEFORE STATEMENT triggers, once a statement. Referential actions count as
     /// part of the statement.
-    void enter(TriggerEvent event) {
-        if (whole.entered.add(event)) {
+    void fireBeforeStatement(TriggerEvent event) {
+        if (statementState.entered.add(event)) {
             statement(event, true);
         }
     }
 
     /// Queues the AFTER STATEMENT triggers when the step has written its last row.
     void end(Plan.Modify plan) {
-        events(plan).reversed().forEach(this::leave);
+        events(plan).reversed().forEach(this::queueAfterStatement);
     }
 
-    void leave(TriggerEvent event) {
-        var calls = whole.ends.computeIfAbsent(event, _ -> new ArrayList<>());
-        calls.forEach(afterwards::cancel);
+    void queueAfterStatement(TriggerEvent event) {
+        var calls = statementState.ends.computeIfAbsent(event, _ -> new ArrayList<>());
+        calls.forEach(checks::cancelTrigger);
         calls.clear();
         statement(event, false);
     }
@@ -184,18 +188,18 @@ final class TableTriggers {
     ///
     /// @param before the old row, or null for INSERT
     /// @param now the new row, which triggers may change, or null for DELETE
-    boolean before(
+    boolean fireBeforeRow(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
             @Nullable Object @Nullable [] now) {
-        for (var armed : triggers) {
-            var trigger = armed.trigger;
-            if (!trigger.isEarly() || !isMeant(trigger, event, true)) {
+        for (var enabled : triggers) {
+            var trigger = enabled.trigger;
+            if (!trigger.isEarly() || !matches(trigger, event, true)) {
                 continue;
             }
-            var old = before == null ? null : RowShape.record(layout, before);
-            var fresh = now == null ? null : RowShape.record(layout, now);
-            if (!holds(armed, before, old, now, fresh)) {
+            var old = before == null ? null : ScanProjection.record(layout, before);
+            var fresh = now == null ? null : ScanProjection.record(layout, now);
+            if (!holds(enabled, before, old, now, fresh)) {
                 continue;
             }
             var result = calls.call(table, trigger, event, old, fresh, null);
@@ -203,13 +207,13 @@ final class TableTriggers {
                 return false;
             }
             if (now != null) {
-                take(result, now);
+                copyResult(result, now);
             }
         }
         return true;
     }
 
-    private boolean isMeant(Trigger trigger, TriggerEvent event, boolean isForEachRow) {
+    private boolean matches(Trigger trigger, TriggerEvent event, boolean isForEachRow) {
         if (trigger.isForEachRow() != isForEachRow || !trigger.events().contains(event)) {
             return false;
         }
@@ -225,13 +229,13 @@ final class TableTriggers {
     }
 
     private static boolean holds(
-            Armed armed,
+            EnabledTrigger enabled,
             @Nullable Object @Nullable [] before,
             @Nullable PgRecord old,
             @Nullable Object @Nullable [] now,
             @Nullable PgRecord fresh) {
-        return armed.condition == null
-                || armed.condition.isTrue(withWhole(before, old), withWhole(now, fresh));
+        return enabled.condition == null
+                || enabled.condition.isTrue(withWhole(before, old), withWhole(now, fresh));
     }
 
     private static @Nullable Object[] withWhole(
@@ -244,7 +248,7 @@ final class TableTriggers {
         return extended;
     }
 
-    private void take(PgRecord result, @Nullable Object[] now) {
+    private void copyResult(PgRecord result, @Nullable Object[] now) {
         var types = layout.rowTypes();
         boolean isSame = result.fields().length == now.length;
         for (int i = 0; isSame && i < now.length; i++) {
@@ -294,24 +298,24 @@ final class TableTriggers {
     }
 
     /// Queues the AFTER ROW triggers of a row, and adds it to the transition tables.
-    void after(
+    void queueAfterRow(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
             @Nullable Object @Nullable [] now) {
-        var changed = changed(event);
+        var changed = transitionRows(event);
         if (changed != null) {
             changed.add(before, now);
         }
-        for (var armed : triggers) {
-            var trigger = armed.trigger;
-            if (trigger.isBefore() || !isMeant(trigger, event, true)) {
+        for (var enabled : triggers) {
+            var trigger = enabled.trigger;
+            if (trigger.isBefore() || !matches(trigger, event, true)) {
                 continue;
             }
-            var old = before == null ? null : RowShape.record(layout, before);
-            var fresh = now == null ? null : RowShape.record(layout, now);
-            if (holds(armed, before, old, now, fresh)) {
+            var old = before == null ? null : ScanProjection.record(layout, before);
+            var fresh = now == null ? null : ScanProjection.record(layout, now);
+            if (holds(enabled, before, old, now, fresh)) {
                 execution.memory().reserve(ValueSize.of(old) + ValueSize.of(fresh));
-                afterwards.afterwards(
+                checks.queueTrigger(
                         table,
                         trigger,
                         () -> calls.call(table, trigger, event, old, fresh, changed));
@@ -319,10 +323,10 @@ final class TableTriggers {
         }
     }
 
-    private @Nullable TransitionRows changed(TriggerEvent event) {
-        for (var armed : triggers) {
-            if (armed.trigger.hasTables() && armed.trigger.events().contains(event)) {
-                return whole.changes.computeIfAbsent(
+    private @Nullable TransitionRows transitionRows(TriggerEvent event) {
+        for (var enabled : triggers) {
+            if (enabled.trigger.hasTables() && enabled.trigger.events().contains(event)) {
+                return statementState.changes.computeIfAbsent(
                         event, _ -> new TransitionRows(layout, execution));
             }
         }
@@ -331,23 +335,24 @@ final class TableTriggers {
 
     /// Fires the BEFORE STATEMENT triggers, or queues the AFTER STATEMENT triggers.
     private void statement(TriggerEvent event, boolean isBefore) {
-        for (var armed : triggers) {
-            var trigger = armed.trigger;
+        for (var enabled : triggers) {
+            var trigger = enabled.trigger;
             boolean isDue =
                     trigger.isBefore() == isBefore
-                            && isMeant(trigger, event, false)
-                            && (armed.condition == null
-                                    || armed.condition.isTrue(Evaluator.NO_ROW, Evaluator.NO_ROW));
+                            && matches(trigger, event, false)
+                            && (enabled.condition == null
+                                    || enabled.condition.isTrue(
+                                            Evaluator.NO_ROW, Evaluator.NO_ROW));
             if (!isDue) {
                 continue;
             }
             if (isBefore) {
                 calls.call(table, trigger, event, null, null, null);
             } else {
-                var changed = changed(event);
+                var changed = transitionRows(event);
                 Runnable call = () -> calls.call(table, trigger, event, null, null, changed);
-                whole.ends.computeIfAbsent(event, _ -> new ArrayList<>()).add(call);
-                afterwards.afterwards(table, trigger, call);
+                statementState.ends.computeIfAbsent(event, _ -> new ArrayList<>()).add(call);
+                checks.queueTrigger(table, trigger, call);
             }
         }
     }

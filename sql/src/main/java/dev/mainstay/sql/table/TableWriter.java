@@ -9,7 +9,7 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
-import dev.mainstay.sql.row.KeySink;
+import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Transaction.Isolation;
@@ -41,7 +41,7 @@ final class TableWriter {
     private final Evaluator[] generated;
     private final int[] generatedColumns;
     private final List<Check> checks = new ArrayList<>();
-    private final KeySink sink = new KeySink();
+    private final KeyBuilder sink = new KeyBuilder();
 
     private final TableCounts.Counts counts;
     private boolean isRebuilding;
@@ -104,21 +104,21 @@ final class TableWriter {
 
     /// Fires the BEFORE ROW triggers, which may change `now`. Returns false if a trigger skips the
     /// row.
-    boolean prepare(
+    boolean fireBeforeRow(
             TriggerEvent event,
             @Nullable Object @Nullable [] before,
             @Nullable Object @Nullable [] now) {
-        return triggers == null || triggers.before(event, before, now);
+        return triggers == null || triggers.fireBeforeRow(event, before, now);
     }
 
     /// Fires the BEFORE ROW triggers for an existing row. Throws 27000 if a trigger or a function
     /// of the statement has itself modified that row.
-    boolean prepare(
+    boolean fireBeforeRow(
             TriggerEvent event,
             byte[] key,
             @Nullable Object[] before,
             @Nullable Object @Nullable [] now) {
-        boolean isWanted = prepareChange(event, before, now);
+        boolean isWanted = fireBeforeChange(event, before, now);
         if (isWanted && transaction.hasJustWritten(key)) {
             throw changedByTrigger(event);
         }
@@ -127,7 +127,7 @@ final class TableWriter {
 
     /// Fires the BEFORE ROW triggers for an existing row. The caller must check whether they
     /// modified the stored row.
-    boolean prepareChange(
+    boolean fireBeforeChange(
             TriggerEvent event, @Nullable Object[] before, @Nullable Object @Nullable [] now) {
         if (triggers == null) {
             return true;
@@ -136,7 +136,7 @@ final class TableWriter {
             // Generated columns are computed after the triggers.
             now[generatedColumns[i] - 1] = null;
         }
-        return triggers.before(event, before, now);
+        return triggers.fireBeforeRow(event, before, now);
     }
 
     static SqlException changedByTrigger(TriggerEvent event) {
@@ -168,7 +168,7 @@ final class TableWriter {
 
     /// Like [#complete], for a row of a table rewrite. Skips CHECK constraints: they have been
     /// checked before, or the DDL statement validates them afterwards.
-    void completeAgain(@Nullable Object[] row) {
+    void completeRewritten(@Nullable Object[] row) {
         generate(row);
         for (var column : layout.table().columns()) {
             if (column.isNotNull() && !column.isDropped() && row[column.number() - 1] == null) {
@@ -194,87 +194,87 @@ final class TableWriter {
 
     /// Inserts a row that has passed [#complete].
     void insert(@Nullable Object[] row) {
-        var key = insertQuietly(row);
+        var key = storeNewRow(row);
         checkViews(row);
         counts.add(Kind.INSERTED);
         foreignKeys.inserted(layout, row);
         if (triggers != null) {
             triggers.wrote(key);
-            triggers.after(TriggerEvent.INSERT, null, row);
+            triggers.queueAfterRow(TriggerEvent.INSERT, null, row);
         }
     }
 
     /// Inserts a row of a table rewrite. Foreign keys and triggers are skipped, and a duplicate key
     /// is reported as a failed index build.
-    void insertAgain(@Nullable Object[] row) {
+    void insertRewritten(@Nullable Object[] row) {
         isRebuilding = true;
-        insertQuietly(row);
+        storeNewRow(row);
     }
 
     /// Stores a new row and its index entries, and returns the row's key.
-    private byte[] insertQuietly(@Nullable Object[] row) {
+    private byte[] storeNewRow(@Nullable Object[] row) {
         byte[] key;
         if (primary == null) {
             key = TableLayout.numbered(layout.table().storage(), numbers.next(layout.table()));
         } else {
             @Nullable Object[] values = primary.values(row);
             key = primary.uniqueKey(sink, values);
-            claim(primary.keys(), values, key);
+            lockUniqueKey(primary.keys(), values, key);
             transaction.moves().inserted(key);
         }
         transaction.put(key, layout.codec().encode(row));
-        for (var maker : entries) {
-            if (maker.covers(row)) {
-                add(maker, row, key);
+        for (var builder : entries) {
+            if (builder.covers(row)) {
+                add(builder, row, key);
             }
         }
         return key;
     }
 
-    private void add(IndexEntryBuilder maker, @Nullable Object[] row, byte[] rowKey) {
-        @Nullable Object[] values = maker.values(row);
-        var entry = maker.keys().entry(values, rowKey);
-        claim(maker.keys(), values, entry);
+    private void add(IndexEntryBuilder builder, @Nullable Object[] row, byte[] rowKey) {
+        @Nullable Object[] values = builder.values(row);
+        var entry = builder.keys().entry(values, rowKey);
+        lockUniqueKey(builder.keys(), values, entry);
         transaction.put(entry.key(), entry.value());
     }
 
-    private void claim(IndexKeys keys, @Nullable Object[] values, IndexKeys.Entry entry) {
+    private void lockUniqueKey(IndexKeys keys, @Nullable Object[] values, IndexKeys.Entry entry) {
         if (entry.isUnique()) {
-            claim(keys, values, entry.key());
+            lockUniqueKey(keys, values, entry.key());
         } else if (keys.index().isDeferrable()) {
             if (!isRebuilding) {
-                deferrable.written(keys, values);
+                deferrable.queueCheck(keys, values);
             } else if (DeferrableKeys.isTaken(transaction, keys, values)) {
-                throw violations.duplicated(keys.index(), values);
+                throw violations.duplicateInBuild(keys.index(), values);
             }
         }
     }
 
     /// Locks a unique key for this transaction, or throws 23505 if a row has it.
-    private void claim(IndexKeys keys, @Nullable Object[] values, byte[] key) {
-        var owner = isClaimed(keys, values, key) ? null : owner(keys, key, null);
+    private void lockUniqueKey(IndexKeys keys, @Nullable Object[] values, byte[] key) {
+        var owner = lockFreeKeyAsync(keys, values, key) ? null : findOrLockKey(keys, key, null);
         if (owner != null) {
             transaction.writerLocks().checkNotSeenFree(key, owner);
-            throw taken(keys, values);
+            throw duplicateKey(keys, values);
         }
         transaction.expectAbsent(key);
     }
 
-    private SqlException taken(IndexKeys keys, @Nullable Object[] values) {
+    private SqlException duplicateKey(IndexKeys keys, @Nullable Object[] values) {
         return isRebuilding
-                ? violations.duplicated(keys.index(), values)
+                ? violations.duplicateInBuild(keys.index(), values)
                 : violations.duplicate(keys.index(), values);
     }
 
     /// Requests the lock of a free key without waiting for the reply. Returns false if the key is
     /// taken or the lock cannot be requested that way.
-    private boolean isClaimed(IndexKeys keys, @Nullable Object[] values, byte[] key) {
-        return present(keys, key) == null
+    private boolean lockFreeKeyAsync(IndexKeys keys, @Nullable Object[] values, byte[] key) {
+        return rowWithKey(keys, key) == null
                 && transaction.lockSoon(
                         key,
                         Strength.UPDATE,
                         () -> {
-                            throw taken(keys, values);
+                            throw duplicateKey(keys, values);
                         });
     }
 
@@ -283,9 +283,9 @@ final class TableWriter {
     /// that transaction may free the key.
     ///
     /// @param lock the strength in which to lock the row for an update, or null
-    private byte @Nullable [] owner(IndexKeys keys, byte[] key, @Nullable Strength lock) {
+    private byte @Nullable [] findOrLockKey(IndexKeys keys, byte[] key, @Nullable Strength lock) {
         while (true) {
-            var owner = present(keys, key);
+            var owner = rowWithKey(keys, key);
             if (owner == null) {
                 if (transaction.writerLocks().lockIfAbsent(key)) {
                     return null;
@@ -298,14 +298,14 @@ final class TableWriter {
             // With a fixed snapshot the lock fails for a changed row, which may have left the key.
             if (lock == null || transaction.isolation() != Isolation.READ_COMMITTED) {
                 transaction.writerLocks().awaitOwnerOfKey(owner, Strength.EXISTENCE);
-                if (lock != null && !Arrays.equals(owner, present(keys, key))) {
+                if (lock != null && !Arrays.equals(owner, rowWithKey(keys, key))) {
                     continue;
                 }
             }
             if (lock != null) {
                 transaction.lock(owner, lock, Wait.BLOCK);
             }
-            if (Arrays.equals(owner, present(keys, key))) {
+            if (Arrays.equals(owner, rowWithKey(keys, key))) {
                 return owner;
             }
             if (lock != null) {
@@ -314,7 +314,7 @@ final class TableWriter {
         }
     }
 
-    private byte @Nullable [] present(IndexKeys keys, byte[] key) {
+    private byte @Nullable [] rowWithKey(IndexKeys keys, byte[] key) {
         var entry = transaction.getNewest(key);
         if (entry == null || keys.index().isPrimary()) {
             return entry == null ? null : key;
@@ -327,25 +327,25 @@ final class TableWriter {
     ///
     /// @param indexes the arbiters' oids; empty for all unique indexes
     /// @param lock the strength in which to lock the conflicting row for an update, or null
-    byte @Nullable [] findClash(
+    byte @Nullable [] findConflict(
             @Nullable Object[] row, List<Integer> indexes, @Nullable Strength lock) {
         if (primary != null && isArbiter(primary, indexes)) {
             var key = primary.uniqueKey(sink, primary.values(row));
-            var clash = owner(primary.keys(), key, lock);
+            var clash = findOrLockKey(primary.keys(), key, lock);
             if (clash != null) {
                 return clash;
             }
         }
-        for (var maker : entries) {
-            if (!isArbiter(maker, indexes) || !maker.covers(row)) {
+        for (var builder : entries) {
+            if (!isArbiter(builder, indexes) || !builder.covers(row)) {
                 continue;
             }
-            if (maker.keys().index().isDeferrable()) {
-                throw deferrable.noArbiter(maker.keys().index());
+            if (builder.keys().index().isDeferrable()) {
+                throw deferrable.noArbiter(builder.keys().index());
             }
-            @Nullable Object[] values = maker.values(row);
-            if (maker.keys().isUnique(values)) {
-                var clash = owner(maker.keys(), maker.uniqueKey(sink, values), lock);
+            @Nullable Object[] values = builder.values(row);
+            if (builder.keys().isUnique(values)) {
+                var clash = findOrLockKey(builder.keys(), builder.uniqueKey(sink, values), lock);
                 if (clash != null) {
                     return clash;
                 }
@@ -354,8 +354,8 @@ final class TableWriter {
         return null;
     }
 
-    private static boolean isArbiter(IndexEntryBuilder maker, List<Integer> indexes) {
-        var index = maker.keys().index();
+    private static boolean isArbiter(IndexEntryBuilder builder, List<Integer> indexes) {
+        var index = builder.keys().index();
         return index.isUnique() && (indexes.isEmpty() || indexes.contains(index.oid()));
     }
 
@@ -370,7 +370,7 @@ final class TableWriter {
             newKey = primary.uniqueKey(sink, values);
             if (!Arrays.equals(key, newKey)) {
                 transaction.lock(key, Strength.REMOVAL, Wait.BLOCK);
-                claim(primary.keys(), values, newKey);
+                lockUniqueKey(primary.keys(), values, newKey);
                 transaction.delete(key);
                 transaction.moves().moved(key, newKey);
             } else {
@@ -378,51 +378,51 @@ final class TableWriter {
             }
         }
         transaction.put(newKey, layout.codec().encode(now));
-        for (var maker : entries) {
-            replace(maker, key, before, newKey, now);
+        for (var builder : entries) {
+            replace(builder, key, before, newKey, now);
         }
         checkViews(now);
         foreignKeys.updated(layout, before, now);
         if (triggers != null) {
             triggers.wrote(key);
             triggers.wrote(newKey);
-            triggers.after(TriggerEvent.UPDATE, before, now);
+            triggers.queueAfterRow(TriggerEvent.UPDATE, before, now);
         }
     }
 
     private void replace(
-            IndexEntryBuilder maker,
+            IndexEntryBuilder builder,
             byte[] key,
             @Nullable Object[] before,
             byte[] newKey,
             @Nullable Object[] now) {
-        var old = maker.covers(before) ? maker.keys().entry(maker.values(before), key) : null;
-        if (!maker.covers(now)) {
+        var old = builder.covers(before) ? builder.keys().entry(builder.values(before), key) : null;
+        if (!builder.covers(now)) {
             if (old != null) {
-                leave(maker, old, key);
+                lockForKeyRemoval(builder, old, key);
                 transaction.delete(old.key());
             }
             return;
         }
-        @Nullable Object[] values = maker.values(now);
-        var entry = maker.keys().entry(values, newKey);
+        @Nullable Object[] values = builder.values(now);
+        var entry = builder.keys().entry(values, newKey);
         if (old != null && Arrays.equals(old.key(), entry.key())) {
             if (!Arrays.equals(old.value(), entry.value())) {
                 transaction.put(entry.key(), entry.value());
             }
             return;
         }
-        claim(maker.keys(), values, entry);
+        lockUniqueKey(builder.keys(), values, entry);
         if (old != null) {
-            leave(maker, old, key);
+            lockForKeyRemoval(builder, old, key);
             transaction.delete(old.key());
         }
         transaction.put(entry.key(), entry.value());
     }
 
     /// Upgrades the lock of a row that gives up a unique key, so that checks of that key wait.
-    private void leave(IndexEntryBuilder maker, IndexKeys.Entry entry, byte[] row) {
-        if (entry.isUnique() || maker.keys().index().isDeferrable()) {
+    private void lockForKeyRemoval(IndexEntryBuilder builder, IndexKeys.Entry entry, byte[] row) {
+        if (entry.isUnique() || builder.keys().index().isDeferrable()) {
             transaction.lock(row, Strength.REMOVAL, Wait.BLOCK);
         }
     }
@@ -433,15 +433,15 @@ final class TableWriter {
         counts.add(Kind.DELETED);
         transaction.delete(key);
         transaction.moves().deleted(key);
-        for (var maker : entries) {
-            if (maker.covers(row)) {
-                transaction.delete(maker.keys().entry(maker.values(row), key).key());
+        for (var builder : entries) {
+            if (builder.covers(row)) {
+                transaction.delete(builder.keys().entry(builder.values(row), key).key());
             }
         }
         foreignKeys.deleted(layout, row);
         if (triggers != null) {
             triggers.wrote(key);
-            triggers.after(TriggerEvent.DELETE, row, null);
+            triggers.queueAfterRow(TriggerEvent.DELETE, row, null);
         }
     }
 }

@@ -38,7 +38,7 @@ final class TransitionRows implements TriggerCalls.Changes {
 
     private void add(List<PgRecord> rows, @Nullable Object @Nullable [] row) {
         if (row != null) {
-            var record = RowShape.record(layout, row);
+            var record = ScanProjection.record(layout, row);
             execution.memory().reserve(ValueSize.of(record));
             rows.add(record);
         }

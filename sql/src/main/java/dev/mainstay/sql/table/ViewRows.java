@@ -16,23 +16,19 @@ final class ViewRows implements Rows {
 
     private final Plan.Modify plan;
     private final Execution execution;
-    private final ForeignKeyChecks afterwards;
+    private final ForeignKeyChecks checks;
     private final Rows input;
     private final TableTriggers triggers;
     private final Evaluator[] values;
     private final Evaluator[] returning;
     private boolean hasBegun;
-    private boolean isOver;
+    private boolean isDone;
 
-    ViewRows(
-            Plan.Modify plan,
-            ForeignKeyChecks afterwards,
-            TableLayout layout,
-            Execution execution) {
+    ViewRows(Plan.Modify plan, ForeignKeyChecks checks, TableLayout layout, Execution execution) {
         this.plan = plan;
         this.execution = execution;
-        this.afterwards = afterwards;
-        triggers = Objects.requireNonNull(afterwards.triggers(layout));
+        this.checks = checks;
+        triggers = Objects.requireNonNull(checks.triggers(layout));
         input = execution.open(plan.input());
         values = Evaluators.compile(plan.values(), execution);
         returning = Evaluators.compile(plan.returning(), execution);
@@ -44,12 +40,12 @@ final class ViewRows implements Rows {
             hasBegun = true;
             triggers.begin(plan);
         }
-        while (!isOver) {
+        while (!isDone) {
             @Nullable Object @Nullable [] read = input.next();
             if (read == null) {
-                isOver = true;
+                isDone = true;
                 triggers.end(plan);
-                execution.whenWritten(afterwards::settle);
+                execution.whenWritten(checks::runQueued);
                 return null;
             }
             @Nullable Object[] row = read.clone();
@@ -67,19 +63,19 @@ final class ViewRows implements Rows {
     }
 
     private @Nullable Object @Nullable [] insert(@Nullable Object[] row) {
-        return triggers.before(TriggerEvent.INSERT, null, row) ? row : null;
+        return triggers.fireBeforeRow(TriggerEvent.INSERT, null, row) ? row : null;
     }
 
     private @Nullable Object @Nullable [] change(@Nullable Object[] row) {
         @Nullable Object[] before = Arrays.copyOf(row, plan.table().columns().size());
         if (plan.command() == Query.Command.DELETE) {
-            return triggers.before(TriggerEvent.DELETE, before, null) ? before : null;
+            return triggers.fireBeforeRow(TriggerEvent.DELETE, before, null) ? before : null;
         }
         @Nullable Object[] now = before.clone();
         for (int i = 0; i < values.length; i++) {
             now[plan.updated()[i] - 1] = values[i].value(row, Evaluator.NO_ROW);
         }
-        return triggers.before(TriggerEvent.UPDATE, before, now) ? now : null;
+        return triggers.fireBeforeRow(TriggerEvent.UPDATE, before, now) ? now : null;
     }
 
     @Override

@@ -135,8 +135,8 @@ class RowCodecTest {
     }
 
     private static String key(int type, String text, int version) {
-        var sink = new KeySink();
-        KeyForm.of(Types.get(type), version).write(sink, value(type, text));
+        var sink = new KeyBuilder();
+        KeyEncoder.of(Types.get(type), version).write(sink, value(type, text));
         return HexFormat.of().formatHex(sink.toByteArray());
     }
 }

@@ -47,7 +47,7 @@ public final class Executor {
             case Plan.Result result -> new ResultRows(result, execution);
             case Plan.Project project -> new ProjectRows(project, execution);
             case Plan.ProjectSet project -> new ProjectSetRows(project, execution);
-            case Plan.Gate gate -> new GateRows(gate, execution);
+            case Plan.OneTimeFilter gate -> new GateRows(gate, execution);
             case Plan.Filter filter -> new FilterRows(filter, execution);
             case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan, execution);
             case Plan.Sort sort -> new SortRows(sort, execution);

@@ -15,7 +15,7 @@ final class GateRows implements Rows {
     private boolean isAsked;
     private boolean isOpen;
 
-    GateRows(Plan.Gate gate, Execution execution) {
+    GateRows(Plan.OneTimeFilter gate, Execution execution) {
         input = execution.open(gate.input());
         condition = Evaluators.compile(gate.condition(), execution);
     }

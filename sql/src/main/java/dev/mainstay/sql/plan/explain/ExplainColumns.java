@@ -38,7 +38,7 @@ final class ExplainColumns {
                         switch (expression) {
                             case Expr.Slot slot ->
                                     slot.input() < inputs.length
-                                            ? seen(inputs[slot.input()], slot.column())
+                                            ? reference(inputs[slot.input()], slot.column())
                                             : "column" + (slot.column() + 1);
                             case Expr.Param param ->
                                     parameters.getOrDefault(param.number(), "$" + param.number());
@@ -57,7 +57,7 @@ final class ExplainColumns {
     }
 
     /// A column as a step above speaks of it: what was computed stands in parentheses.
-    private String seen(Plan plan, int column) {
+    private String reference(Plan plan, int column) {
         var text = column(plan, column);
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -100,13 +100,15 @@ final class ExplainColumns {
             case Plan.Aggregate p -> aggregated(p, column);
             case Plan.WindowAgg p -> {
                 int own = column - p.input().width();
-                yield own < 0 ? seen(p.input(), column) : over(p.input()).of(p.calls().get(own));
+                yield own < 0
+                        ? reference(p.input(), column)
+                        : over(p.input()).of(p.calls().get(own));
             }
             case Plan.Append p -> column(p.inputs().getFirst(), column);
             case Plan.SetOp p -> column(p.left(), column);
             case Plan.RecursiveUnion p -> column(p.first(), column);
             case Plan.Modify p -> returned(p).of(p.returning().get(column));
-            case Plan.Gate _,
+            case Plan.OneTimeFilter _,
                     Plan.Filter _,
                     Plan.Sort _,
                     Plan.Limit _,
@@ -130,7 +132,7 @@ final class ExplainColumns {
     /// The input of a step that changes no column.
     static Plan input(Plan plan) {
         return switch (plan) {
-            case Plan.Gate p -> p.input();
+            case Plan.OneTimeFilter p -> p.input();
             case Plan.Filter p -> p.input();
             case Plan.Sort p -> p.input();
             case Plan.Limit p -> p.input();
@@ -151,7 +153,9 @@ final class ExplainColumns {
     }
 
     private String joined(Plan left, Plan right, int column) {
-        return column < left.width() ? seen(left, column) : seen(right, column - left.width());
+        return column < left.width()
+                ? reference(left, column)
+                : reference(right, column - left.width());
     }
 
     /// The column's own name, if it is a plain one.

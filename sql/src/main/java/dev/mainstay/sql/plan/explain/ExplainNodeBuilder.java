@@ -356,7 +356,7 @@ final class ExplainNodeBuilder {
                 }
                 yield node;
             }
-            case Plan.Gate p ->
+            case Plan.OneTimeFilter p ->
                     node("Result", p, p.input())
                             .detail("One-Time Filter", names.over().of(p.condition()));
             case Plan.Sort p -> {

@@ -135,7 +135,7 @@ public sealed interface Plan {
 
     /// All of the input or nothing: the condition sees no row and is asked once, before the input
     /// begins.
-    record Gate(Plan input, Expr condition, Cost cost) implements Plan {
+    record OneTimeFilter(Plan input, Expr condition, Cost cost) implements Plan {
         @Override
         public int width() {
             return input.width();
@@ -300,7 +300,7 @@ public sealed interface Plan {
 
     /// @param keyColumn where the input row has the row's key, as `byte[]`, null for the missing
     ///   side of an outer join; its revision, a `Long`, stands at the next place
-    record Lock(Relation table, int keyColumn, LockStrength strength, LockWaitPolicy waiting) {}
+    record Lock(Relation table, int keyColumn, LockStrength strength, LockWaitPolicy waitPolicy) {}
 
     /// INSERT, UPDATE, DELETE. For INSERT the input gives the new row, one column per attribute.
     /// For UPDATE and DELETE it gives what was read, with the row's key (`byte[]`) at `keyColumn`
@@ -370,7 +370,7 @@ public sealed interface Plan {
     record RowRules(
             Map<Integer, Expr> generated,
             Map<Integer, Expr> checks,
-            Map<Integer, Keys> indexes,
+            Map<Integer, IndexRule> indexes,
             List<Query.ViewCheck> views) {
 
         public static final RowRules NONE = new RowRules(Map.of(), Map.of(), Map.of(), List.of());
@@ -381,7 +381,7 @@ public sealed interface Plan {
     }
 
     /// @param parts one an index column, null for a plain one
-    record Keys(List<@Nullable Expr> parts, @Nullable Expr predicate) {}
+    record IndexRule(List<@Nullable Expr> parts, @Nullable Expr predicate) {}
 
     /// ON CONFLICT; without `isUpdate` DO NOTHING. `values` and `condition` see input 0: the
     /// existing row, input 1: the proposed one, both by attribute number − 1.

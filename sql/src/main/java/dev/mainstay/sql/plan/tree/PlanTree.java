@@ -25,7 +25,7 @@ public final class PlanTree {
                     List.of();
             case Plan.Project p -> List.of(p.input());
             case Plan.ProjectSet p -> List.of(p.input());
-            case Plan.Gate p -> List.of(p.input());
+            case Plan.OneTimeFilter p -> List.of(p.input());
             case Plan.Filter p -> List.of(p.input());
             case Plan.NestedLoop p -> List.of(p.left(), p.right());
             case Plan.HashJoin p -> List.of(p.left(), p.right());
@@ -60,7 +60,7 @@ public final class PlanTree {
             }
             case Plan.Project p -> p.expressions().forEach(to);
             case Plan.ProjectSet p -> p.expressions().forEach(to);
-            case Plan.Gate p -> to.accept(p.condition());
+            case Plan.OneTimeFilter p -> to.accept(p.condition());
             case Plan.Filter p -> to.accept(p.condition());
             case Plan.Sort p -> {
                 keys(p.keys(), to);

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// @param tables one for each lock of the step, in the same order
 public record Recheck(int width, List<Table> tables, Join join) {
 
-    /// A locked table: its `attributes` (as in [Plan.SeqScan]) stand at `places` of the row.
+    /// A locked table: its `attributes` (as in [Plan.SeqScan]) stand at `positions` of the row.
     ///
     /// @param isNullable whether an outer join gives a row without it
-    public record Table(int[] places, int[] attributes, boolean isNullable) {}
+    public record Table(int[] positions, int[] attributes, boolean isNullable) {}
 
     /// A join of pinned rows, which gives one row or none. Without inputs it is a single table.
     ///
@@ -40,5 +40,5 @@ public record Recheck(int width, List<Table> tables, Join join) {
         }
     }
 
-    public record Computed(int place, Expr value) {}
+    public record Computed(int position, Expr value) {}
 }

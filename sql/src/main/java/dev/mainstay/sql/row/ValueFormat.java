@@ -15,7 +15,7 @@ import java.util.UUID;
 
 /// Encodes the values of one type within a row, with a fixed or a variable size. Part of the disk
 /// format: a type's encoding never changes.
-abstract class ValueForm {
+abstract class ValueFormat {
 
     private static final VarHandle INT2 =
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
@@ -39,7 +39,7 @@ abstract class ValueForm {
         throw new AssertionError("of fixed length");
     }
 
-    static ValueForm of(PgType type) {
+    static ValueFormat of(PgType type) {
         return switch (type.oid()) {
             case Oids.BOOL -> new Bool();
             case Oids.INT2 -> new Int2();
@@ -92,7 +92,7 @@ abstract class ValueForm {
                 };
     }
 
-    private abstract static class Fixed extends ValueForm {
+    private abstract static class Fixed extends ValueFormat {
 
         private final int width;
 
@@ -106,7 +106,7 @@ abstract class ValueForm {
         }
     }
 
-    private abstract static class Varying extends ValueForm {
+    private abstract static class Varying extends ValueFormat {
 
         @Override
         final int width() {

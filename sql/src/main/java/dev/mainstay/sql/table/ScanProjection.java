@@ -2,7 +2,7 @@ package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
-import dev.mainstay.sql.row.RowForm;
+import dev.mainstay.sql.row.RowFormat;
 import dev.mainstay.sql.txn.KeyCursor;
 import dev.mainstay.sql.txn.Transaction.Row;
 import dev.mainstay.sql.type.PgRecord;
@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Decodes the columns that a scan wants from a stored row, system columns included: see
 /// `Plan.SeqScan`. Belongs to one thread.
-final class RowShape {
+final class ScanProjection {
 
     private static final int WHOLE = 0;
     private static final int XMIN = -2;
     private static final int TABLE = -6;
 
     private final TableLayout layout;
-    private final RowForm codec;
+    private final RowFormat codec;
     private final int[] columns;
 
     /// True if so many columns are wanted that decoding all of them is cheaper.
@@ -26,7 +26,7 @@ final class RowShape {
     private final @Nullable Object[] all;
     private final @Nullable Object[] output;
 
-    RowShape(TableLayout layout, int[] columns) {
+    ScanProjection(TableLayout layout, int[] columns) {
         this.layout = layout;
         this.codec = layout.codec();
         this.columns = columns;

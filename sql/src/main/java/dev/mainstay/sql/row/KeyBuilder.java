@@ -5,30 +5,30 @@ import java.util.Arrays;
 
 /// A growing buffer in which a key is built. Belongs to one thread, and can be reused after
 /// [#truncate].
-public final class KeySink {
+public final class KeyBuilder {
 
     private byte[] bytes = new byte[64];
     private int length;
 
-    public KeySink int1(int value) {
+    public KeyBuilder int1(int value) {
         reserve(1);
         bytes[length++] = (byte) value;
         return this;
     }
 
-    public KeySink int4(int value) {
+    public KeyBuilder int4(int value) {
         return int1(value >>> 24).int1(value >>> 16).int1(value >>> 8).int1(value);
     }
 
-    public KeySink int8(long value) {
+    public KeyBuilder int8(long value) {
         return int4((int) (value >>> 32)).int4((int) value);
     }
 
-    public KeySink raw(byte[] more) {
+    public KeyBuilder raw(byte[] more) {
         return raw(more, 0, more.length);
     }
 
-    public KeySink raw(byte[] more, int from, int count) {
+    public KeyBuilder raw(byte[] more, int from, int count) {
         reserve(count);
         System.arraycopy(more, from, bytes, length, count);
         length += count;
@@ -37,7 +37,7 @@ public final class KeySink {
 
     /// Appends bytes so that order is kept and no value is a prefix of another: 0 becomes `0 255`,
     /// and the terminator is `0 1`.
-    KeySink escaped(byte[] text) {
+    KeyBuilder escaped(byte[] text) {
         reserve(2 * text.length + 2);
         for (byte b : text) {
             bytes[length++] = b;

@@ -3,7 +3,7 @@ package dev.mainstay.sql.row;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the stored rows of a table. Columns are counted from 0. Immutable.
-public interface RowForm {
+public interface RowFormat {
 
     int columns();
 

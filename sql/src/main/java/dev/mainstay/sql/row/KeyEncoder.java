@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes a value so that the bytes sort as the type's btree operators do, and equal values have
 /// equal bytes. Part of the disk format.
-public interface KeyForm {
+public interface KeyEncoder {
 
     long MICROS_PER_DAY = 86_400_000_000L;
 
-    void write(KeySink sink, Object value);
+    void write(KeyBuilder sink, Object value);
 
     /// Returns the encoder for a type. Throws 0A000 if the type cannot be indexed.
     ///
     /// @param version the version of the index's key format. Version 0 drops the blanks before a
     ///   final line break of a `char(n)`, sorts arrays by the first lower bound before the second
     ///   length, and lacks the fraction of an enum label.
-    static KeyForm of(PgType type, int version) {
+    static KeyEncoder of(PgType type, int version) {
         var form = find(type, version);
         if (form == null) {
             throw SqlException.unsupported("an index on type " + type.name());
@@ -42,7 +42,7 @@ public interface KeyForm {
         return form;
     }
 
-    private static @Nullable KeyForm find(PgType type, int version) {
+    private static @Nullable KeyEncoder find(PgType type, int version) {
         if (type.isArray()) {
             return (sink, value) -> array(sink, (PgArray) value, version);
         }
@@ -69,7 +69,7 @@ public interface KeyForm {
         return scalar(type.oid());
     }
 
-    private static @Nullable KeyForm scalar(int type) {
+    private static @Nullable KeyEncoder scalar(int type) {
         return switch (type) {
             case Oids.BOOL -> (sink, value) -> sink.int1((Boolean) value ? 1 : 0);
             case Oids.INT2 ->
@@ -89,7 +89,7 @@ public interface KeyForm {
             case Oids.FLOAT4 -> (sink, value) -> sink.int4(ordered((Float) value));
             case Oids.FLOAT8 -> (sink, value) -> sink.int8(ordered((Double) value));
             case Oids.NUMERIC -> (sink, value) -> NumericKeys.write(sink, (Numeric) value);
-            case Oids.TEXT, Oids.VARCHAR, Oids.NAME, Oids.INTERNAL_CHAR -> KeyForm::text;
+            case Oids.TEXT, Oids.VARCHAR, Oids.NAME, Oids.INTERNAL_CHAR -> KeyEncoder::text;
 
             case Oids.BYTEA -> (sink, value) -> sink.escaped(((Bytes) value).bytes());
             case Oids.UUID ->
@@ -120,7 +120,7 @@ public interface KeyForm {
         };
     }
 
-    private static void label(KeySink sink, EnumValue value, int version) {
+    private static void label(KeyBuilder sink, EnumValue value, int version) {
         sink.int4(ordered(value.order()));
         if (version > 0) {
             text(sink, value.fraction());
@@ -132,13 +132,13 @@ public interface KeyForm {
         }
     }
 
-    private static void text(KeySink sink, Object value) {
+    private static void text(KeyBuilder sink, Object value) {
         sink.escaped(((String) value).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Writes the family, then the network's bits one by one, so that a network sorts before its
     /// subnets, then the whole address.
-    private static void inet(KeySink sink, Inet inet) {
+    private static void inet(KeyBuilder sink, Inet inet) {
         var address = inet.address();
         sink.int1(address.length);
         for (int bit = 0; bit < inet.bits(); bit += 4) {
@@ -156,7 +156,7 @@ public interface KeyForm {
 
     /// Writes days and microseconds, since their sum needs more than 64 bits. A month counts 30
     /// days and a day 24 hours, as in the type's comparison.
-    private static void interval(KeySink sink, Interval interval) {
+    private static void interval(KeyBuilder sink, Interval interval) {
         long days = interval.months() * 30L + interval.days();
         days += Math.floorDiv(interval.micros(), MICROS_PER_DAY);
         sink.int8(days ^ Long.MIN_VALUE);
@@ -165,7 +165,7 @@ public interface KeyForm {
 
     /// Writes each element behind a 1 (NULL is a 2), then a 0, then the bounds, which order arrays
     /// with equal elements.
-    private static void array(KeySink sink, PgArray array, int version) {
+    private static void array(KeyBuilder sink, PgArray array, int version) {
         var form = of(array.elementType(), version);
         for (var element : array.elements()) {
             nullable(sink, form, element);
@@ -180,14 +180,14 @@ public interface KeyForm {
         }
     }
 
-    private static void record(KeySink sink, PgRecord row, int version) {
+    private static void record(KeyBuilder sink, PgRecord row, int version) {
         for (int i = 0; i < row.fields().length; i++) {
             nullable(sink, of(row.types().get(i), version), row.fields()[i]);
         }
         sink.int1(0);
     }
 
-    private static void nullable(KeySink sink, KeyForm form, @Nullable Object value) {
+    private static void nullable(KeyBuilder sink, KeyEncoder form, @Nullable Object value) {
         if (value == null) {
             sink.int1(2);
         } else {
