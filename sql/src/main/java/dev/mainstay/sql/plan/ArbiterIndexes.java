@@ -10,8 +10,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Infers the unique indexes that ON CONFLICT means. Expressions and predicates are compared after
-/// they are simplified, so `WHERE active = true` finds an index `WHERE active`.
+/// Infers the arbiter indexes of ON CONFLICT, like PostgreSQL's `infer_arbiter_indexes`.
+/// Expressions and predicates are compared after simplification, so `WHERE active = true` finds an
+/// index `WHERE active`.
 final class ArbiterIndexes {
 
     private final PlanContext context;

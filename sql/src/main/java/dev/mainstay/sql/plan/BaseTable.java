@@ -7,31 +7,32 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One entry of FROM that is read as such: what is asked of it, and the ways to read it.
+/// A FROM item that is scanned, with its needed columns, filters and paths. PostgreSQL's
+/// counterpart is the `RelOptInfo` of a base relation.
 final class BaseTable {
 
     final QueryLevel level;
     final int entry;
     final long bit;
 
-    /// What the rows give, columns of this entry.
+    /// The columns of this entry that the query needs.
     final List<Expr> columns;
 
     /// Conditions on this table alone.
     final List<Clause> filters;
 
-    /// Null for anything but a stored or computed table.
+    /// Null unless the entry is a stored or computed table.
     final @Nullable Relation relation;
 
-    /// The plan of a subquery, function and the like, which has no choice; else null.
+    /// The finished plan of a subquery, function or other entry that has only one path; else null.
     final @Nullable PlanDraft subPlan;
 
-    /// Parameters of `ready` that other tables' rows fill.
+    /// The parameters of `subPlan` that other tables' rows set (LATERAL references).
     final List<Plan.Assign> lateralParameters;
 
     final List<Path> paths = new ArrayList<>();
 
-    /// Rows before and after `filters`.
+    /// The estimated rows before `filters`; `rows` is the estimate after them.
     double unfilteredRows = 1;
 
     double rows = 1;

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The statistics that ANALYZE left in the catalog, with their values read.
+/// Decodes the statistics that ANALYZE stored in the catalog, as PostgreSQL reads `pg_statistic`.
 public final class CatalogStatistics implements Statistics {
 
-    /// Of the statistics that are kept decoded, for all sessions.
+    /// The size of the cache of decoded statistics, which all sessions share.
     private static final long CACHED_BYTES_MAX = 32 << 20;
 
     private static final BoundedCache<Integer, Decoded> DECODED =
@@ -70,7 +70,7 @@ public final class CatalogStatistics implements Statistics {
                     values(column.histogram(), type),
                     column.correlation());
         } catch (SqlException _) {
-            // The column has had another type since.
+            // The column's type has changed since ANALYZE.
             return null;
         }
     }

@@ -4,31 +4,32 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import org.jspecify.annotations.Nullable;
 
-/// A condition, and where it can be asked. (PostgreSQL's `RestrictInfo`.)
+/// A condition, and where in the join order it can be evaluated. PostgreSQL's `RestrictInfo`.
 final class Clause {
 
     final Expr expression;
 
-    /// What must be joined before.
+    /// The tables that must be joined before the condition is evaluated.
     final long tables;
 
-    /// What it speaks of.
+    /// The tables that the expression references.
     final long referenced;
 
-    /// 0 if rows that fail it go away. Else it belongs to an outer join and only decides who is
-    /// whose partner; these are the tables whose rows stay in any case.
+    /// For the ON condition of an outer join, the tables whose rows are preserved without a match.
+    /// 0 for a filter, which drops the rows that fail it.
     final long preserved;
 
-    /// Tables whose rows an outer join below may have replaced by nulls; the condition must see
-    /// that.
+    /// The referenced tables that a lower outer join may null. The condition must be evaluated
+    /// above that join.
     final long nullable;
 
-    /// The tables of a comparison's operands; both 0 for other conditions.
+    /// The tables of a comparison's left operand, and below of its right one. Both are 0 for other
+    /// conditions.
     final long left;
 
     final long right;
 
-    /// The class of equal expressions that it was derived from.
+    /// The equivalence class that the condition was derived from, or null.
     final @Nullable EquivalenceClass source;
 
     Clause(
@@ -60,20 +61,20 @@ final class Clause {
         return preserved == 0;
     }
 
-    /// Whether it can be asked while `table` is read, with rows of the others at hand.
+    /// Returns whether the condition can be evaluated in a parameterized scan of `table`.
     boolean canMoveTo(long table) {
         return TableSets.overlap(referenced, table)
                 && !TableSets.overlap(preserved, table)
                 && !TableSets.overlap(nullable, table);
     }
 
-    /// Whether one of its operands is a value of these tables.
+    /// Returns whether one operand is computed from these tables alone.
     boolean hasOperandIn(long tables) {
         return (left != 0 && TableSets.contains(tables, left))
                 || (right != 0 && TableSets.contains(tables, right));
     }
 
-    /// Whether it compares something of one side with something of the other.
+    /// Returns whether one operand belongs to `a` and the other to `b`.
     boolean joins(long a, long b) {
         return left != 0
                 && right != 0

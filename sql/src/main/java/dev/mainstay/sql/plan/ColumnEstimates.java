@@ -8,7 +8,8 @@ import dev.mainstay.sql.type.Types;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the columns of a level hold, by [Statistics] as far as there are any.
+/// Estimates the values in a level's columns, from [Statistics] where there are any. PostgreSQL's
+/// counterpart is `selfuncs.c`.
 final class ColumnEstimates {
 
     static final double DEFAULT_ROWS = 1000;
@@ -68,7 +69,7 @@ final class ColumnEstimates {
         return known == null ? Selectivity.DEFAULT_EQUAL : known.nullFraction();
     }
 
-    /// How many different values there are.
+    /// Estimates the number of distinct values.
     double distinct(Expr expression) {
         if (!(inner(expression) instanceof Expr.Var column)) {
             return expression instanceof Expr.Const ? 1 : DEFAULT_DISTINCT;
@@ -100,7 +101,7 @@ final class ColumnEstimates {
         return SystemTableEstimates.isKey(relation, attribute);
     }
 
-    /// The part of the rows that have this value.
+    /// Estimates the fraction of rows that have this value.
     double equal(Expr expression, Expr.Const value) {
         if (value.value() == null) {
             return 0;
@@ -120,7 +121,7 @@ final class ColumnEstimates {
         return Math.max(0, 1 - common - known.nullFraction()) / others;
     }
 
-    /// The part of the rows whose value is smaller, or null if that is not known.
+    /// Estimates the fraction of rows with a smaller value, or returns null without statistics.
     @Nullable Double below(Expr expression, Expr.Const value) {
         var known = column(expression);
         if (known == null || value.value() == null) {
@@ -139,7 +140,7 @@ final class ColumnEstimates {
         return below + rest * position(known.histogram(), value);
     }
 
-    /// Where the value stands among the bounds, from 0 to 1.
+    /// Returns the value's position in the histogram, from 0 to 1.
     private static double position(List<Object> bounds, Expr.Const value) {
         if (bounds.size() < 2) {
             return 0.5;

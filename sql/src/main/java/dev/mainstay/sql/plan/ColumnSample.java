@@ -8,23 +8,24 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// The statistics of one column, by PostgreSQL's rules.
+/// Computes the statistics of one column from a sample, by the rules of PostgreSQL's
+/// `compute_scalar_stats`.
 final class ColumnSample {
 
-    /// Common values, and ranges of the histogram.
+    /// The most common values and histogram buckets that are kept.
     private static final int TARGET = 100;
 
     /// Longer values are counted, but neither compared nor stored.
     private static final int WIDEST = 1024;
 
-    /// A common value is that much more frequent than the average one.
+    /// A value counts as common if it is this many times as frequent as the average value.
     private static final double COMMON = 1.25;
 
     private final PgType type;
     private final int sampled;
     private final long rows;
 
-    /// In the type's order.
+    /// The sampled values; [#statistics] sorts them.
     private final List<Value> values = new ArrayList<>();
 
     private int nulls;
@@ -33,7 +34,7 @@ final class ColumnSample {
 
     private record Value(Object value, long position) {}
 
-    /// Equal values: where they begin in `values`, and how many there are.
+    /// A run of equal values in `values`.
     private record Run(int from, int count) {}
 
     ColumnSample(PgType type, int column, List<TableSample.Sampled> sample, long rows) {
@@ -121,8 +122,8 @@ final class ColumnSample {
         return runs;
     }
 
-    /// How many values the whole table has: by Haas and Stokes, from how many the sample has just
-    /// once.
+    /// Estimates the distinct values of the whole table with the Haas-Stokes estimator, from the
+    /// values that occur once in the sample.
     private double distinct(List<Run> runs) {
         long once = runs.stream().filter(run -> run.count() == 1).count() + wide;
         double found = runs.size() + wide;
@@ -138,7 +139,7 @@ final class ColumnSample {
         return Math.clamp(Math.floor(estimate + 0.5), found, Math.max(found, present));
     }
 
-    /// The values that stand out, most frequent first; all of them if they are few.
+    /// Returns the most common values, most frequent first; all values if there are few.
     private List<Run> common(List<Run> runs, double distinct) {
         boolean isComplete = runs.size() <= TARGET && wide == 0 && distinct <= runs.size();
         double least =
@@ -169,7 +170,7 @@ final class ColumnSample {
         return histogram;
     }
 
-    /// Of the values' places in their order and in the table's.
+    /// Returns the correlation between the values' sort order and their order in the table.
     private double correlation() {
         int count = values.size();
         if (count < 2) {

@@ -7,10 +7,12 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What steps are expected to cost, in PostgreSQL's unit: reading one page in sequence is 1.
+/// Estimates the costs of plan steps, like PostgreSQL's `costsize.c` and in its unit: reading one
+/// page in sequence costs 1.
 final class Costs {
 
-    /// Added to what a setting forbids: still there where nothing else works.
+    /// The penalty for a step that a setting has disabled. The step is still chosen if nothing else
+    /// works.
     static final double DISABLED = 1e10;
 
     static final double TUPLE = 0.01;
@@ -31,7 +33,7 @@ final class Costs {
         return context.isEnabled(setting);
     }
 
-    /// The average width of a type's values.
+    /// Returns the average width of a type's values.
     static int width(int type, int typmod) {
         return switch (type) {
             case Oids.BOOL, Oids.INTERNAL_CHAR -> 1;
@@ -54,7 +56,7 @@ final class Costs {
         return width;
     }
 
-    /// Of evaluating an expression once.
+    /// Returns the cost of evaluating an expression once.
     static double of(Expr expression) {
         double[] sum = {0};
         add(expression, sum);

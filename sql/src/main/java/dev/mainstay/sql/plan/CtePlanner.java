@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The common table expressions of one query. One that is read once, or is said to be NOT
-/// MATERIALIZED, stands where it is read like a subquery; the others are computed once.
+/// Plans the common table expressions of one query, like PostgreSQL's `SS_process_ctes`. A CTE that
+/// is read once, or is NOT MATERIALIZED, is inlined as a subquery. The others are computed once.
 final class CtePlanner {
 
     private final NameScope scope;
@@ -37,7 +37,7 @@ final class CtePlanner {
         }
     }
 
-    /// The query that stands for a reference, or null if it has a plan of its own.
+    /// Returns the query of an inlined CTE, or null if the CTE has a plan of its own.
     static @Nullable Query inlined(NameScope defining, String name) {
         return defining.inlined.get(name);
     }
@@ -53,7 +53,7 @@ final class CtePlanner {
                 reference.typmods());
     }
 
-    /// How often each name is referred to.
+    /// Counts the references to each CTE, by name.
     private Map<String, Integer> uses() {
         var uses = new HashMap<String, Integer>();
         QueryWalk.all(

@@ -10,21 +10,21 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Expressions that are equal in every row that counts: from `a.x = b.y AND b.y = 5` follows `a.x =
-/// 5`, and any of `a.x = b.y` and `a.x = c.z` may join b with c. (PostgreSQL's `EquivalenceClass`.)
+/// Expressions that are equal in every result row: from `a.x = b.y AND b.y = 5` follows `a.x = 5`,
+/// and `a.x = b.y AND a.x = c.z` lets b join with c. PostgreSQL's `EquivalenceClass`.
 final class EquivalenceClass {
 
     final int family;
 
-    /// The number of the part of the statement in which this holds: outer joins do not let it
-    /// through.
+    /// The region of the [JoinGraph] in which the equalities hold. They do not hold above an outer
+    /// join that can null their tables.
     final int region;
 
     final List<Member> members = new ArrayList<>();
     private final Set<Integer> types = new HashSet<>();
     private @Nullable Member constant;
 
-    /// @param type as the operator takes it
+    /// @param type the operator's input type for this member
     record Member(Expr expression, int type, long tables) {}
 
     EquivalenceClass(int family, int region) {
@@ -40,7 +40,7 @@ final class EquivalenceClass {
         }
     }
 
-    /// A member that is the same for all rows, or null.
+    /// Returns a member that references no table, or null.
     @Nullable Member constant() {
         return constant;
     }
@@ -56,7 +56,8 @@ final class EquivalenceClass {
                 0);
     }
 
-    /// Whether there is an equality for members of these types.
+    /// Returns whether the family has equality operators between this type and the types of all
+    /// members.
     boolean accepts(int type) {
         for (int own : types) {
             if (OperatorFamilies.operator(family, type, own, OperatorFamilies.EQUAL) == 0
@@ -67,8 +68,8 @@ final class EquivalenceClass {
         return true;
     }
 
-    /// What has to be compared when these sides are joined: one pair is enough, and one more for
-    /// each member that only the join makes whole.
+    /// Returns the equalities that a join of these sides must check: one between the sides, and one
+    /// more for each member that references both.
     List<Expr> between(long a, long b) {
         var conditions = new ArrayList<Expr>();
         Member left = null;

@@ -9,15 +9,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// All [EquivalenceClass]es of a level.
+/// Builds and searches the [EquivalenceClass]es of a level. PostgreSQL's counterpart is
+/// `equivclass.c`.
 final class EquivalenceClasses {
 
     private final QueryLevel level;
     private final List<EquivalenceClass> classes = new ArrayList<>();
     private final Map<Membership, EquivalenceClass> byMember = new HashMap<>();
 
-    /// The classes of each expression, in the order of `classes`. Made when it is first needed, and
-    /// dropped when a class changes.
+    /// The classes of each expression, in the order of `classes`. Built on demand, and dropped when
+    /// a class changes.
     private @Nullable Map<Expr, List<EquivalenceClass>> byExpression;
 
     private record Membership(int family, int region, Expr expression, int type) {}
@@ -30,7 +31,7 @@ final class EquivalenceClasses {
         return classes;
     }
 
-    /// Takes in an equality; false if it is none from which others follow.
+    /// Adds an equality to the classes. Returns false if the condition cannot be part of a class.
     boolean add(Expr condition, int region) {
         if (!(condition instanceof Expr.OperatorCall call)
                 || call.kind() != OperatorForm.PLAIN
@@ -102,8 +103,8 @@ final class EquivalenceClasses {
         return byMember.get(new Membership(family, region, expression, type));
     }
 
-    /// `outside = inside` of an outer join, where `outside` is a constant: then only rows with that
-    /// constant can be partners.
+    /// Handles an outer join's `outside = inside` where `outside` equals a constant: only inner
+    /// rows with that constant can match.
     void propagateConstant(
             Expr.OperatorCall call, Expr inside, EquivalenceClass outside, int region) {
         var constant = outside.constant();
@@ -116,7 +117,7 @@ final class EquivalenceClasses {
         }
     }
 
-    /// The class in which the expression stands beside a constant, or null.
+    /// Returns the class that equates the expression with a constant, or null.
     @Nullable EquivalenceClass constant(Expr expression, int region) {
         for (var known : containing(expression)) {
             if (known.region == region && known.constant() != null) {
@@ -126,7 +127,8 @@ final class EquivalenceClasses {
         return null;
     }
 
-    /// One expression for all that are equal, so that an order by one of them is an order by each.
+    /// Returns the representative of the expression's class, so that sort orders by equal
+    /// expressions compare equal.
     Expr canonical(Expr expression, int region) {
         for (var known : containing(expression)) {
             if (known.region == region) {

@@ -7,20 +7,22 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.IdentityHashMap;
 import java.util.function.IntFunction;
 
-/// Limits how much expressions grow when columns are replaced by their definitions.
+/// Limits how much expressions grow when columns are replaced by their definitions. PostgreSQL has
+/// no counterpart.
 ///
 /// Merging a subquery, or pushing a condition into it, copies a definition to each use of its
 /// column. Nested subqueries that each use a column twice would double the plan at every level.
 final class Expansion {
 
-    /// By so many nodes one expression may grow.
+    /// The most nodes by which one expression may grow.
     static final int GROWTH_MAX = 4096;
 
     /// For each target of a query, its number of nodes with everything below merged into it. Empty
     /// if the query must not be merged.
     private final IdentityHashMap<Query, long[]> sizes = new IdentityHashMap<>();
 
-    /// Whether the query must keep a plan of its own.
+    /// Returns whether merging the query would exceed the limit, so that it must keep a plan of its
+    /// own.
     boolean isTooLarge(Query query, NameScope around) {
         return sizes(query, levels -> around.up(levels).query).length < query.targets.size();
     }
@@ -31,7 +33,7 @@ final class Expansion {
         return count[0];
     }
 
-    /// @param around gives the enclosing queries, the innermost for 0
+    /// @param around returns the enclosing queries, the innermost for 0
     private long[] sizes(Query query, IntFunction<Query> around) {
         var known = sizes.get(query);
         if (known != null) {

@@ -8,16 +8,17 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a query's expressions into the terms of a level: columns count in the level's range
-/// table, what comes from outside is a parameter, subqueries have plans, constants are computed,
-/// and places in the text are gone, so that equal expressions are equal.
+/// Rewrites a query's expressions for a [QueryLevel], like PostgreSQL's `preprocess_expression`.
+/// Columns are renumbered for the level's range table, outer references become parameters,
+/// subqueries are planned and constants are folded. Text locations are removed, so that the same
+/// expression compares equal everywhere.
 final class ExpressionPreprocessor implements UnaryOperator<Expr> {
 
     private final QueryLevel level;
     private final NameScope scope;
 
-    /// @param scope that the expressions belong to: of `level`, or of a level inside it for what is
-    ///   computed here but written there
+    /// @param scope the scope in which the expressions were written: that of `level`, or of an
+    ///   inner level whose expression is computed here
     ExpressionPreprocessor(QueryLevel level, NameScope scope) {
         this.level = level;
         this.scope = scope;
@@ -50,7 +51,8 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         return ExprTree.map(expression, this);
     }
 
-    /// Calls of volatile functions get a number instead: they are never equal.
+    /// Removes the text location. A volatile call gets a unique number instead, so that it equals
+    /// no other call.
     private Expr withoutLocation(Expr expression) {
         if (VolatilityCheck.isVolatileItself(expression)) {
             level.isVolatile = true;
@@ -73,7 +75,8 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         return at.level == level ? here : level.parameter(at.level, here);
     }
 
-    /// An aggregate of an outer query, written in an inner one: computed there, handed down.
+    /// Handles an aggregate that belongs to an outer query: that query computes it and passes it
+    /// down as a parameter.
     private Expr outer(Expr call, int levelsUp) {
         var owner = scope.up(levelsUp).level;
         var moved =
@@ -98,7 +101,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         return owner == level ? prepared : level.parameter(owner, prepared);
     }
 
-    /// A condition in which a constant operand of its CASE stands where it is compared.
+    /// Substitutes the constant operand of a CASE into one of its WHEN conditions.
     private static Expr withOperand(@Nullable Expr operand, Expr condition) {
         if (!(operand instanceof Expr.Const)) {
             return condition;
@@ -119,7 +122,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
         };
     }
 
-    /// What stands behind a condition that decides is not looked at.
+    /// Folds AND or OR, and skips the arguments after a constant that decides the result.
     private Expr foldAndOr(Expr.Bool bool) {
         boolean ending = bool.kind() == Expr.BoolKind.OR;
         var arguments = new ArrayList<Expr>(bool.arguments().size());
@@ -135,7 +138,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
                 level.planning.context, new Expr.Bool(bool.kind(), arguments, 0));
     }
 
-    /// What stands behind a known value is not looked at.
+    /// Folds COALESCE, and skips the arguments after a non-null constant.
     private Expr coalesce(Expr.Coalesce coalesce) {
         var arguments = new ArrayList<Expr>();
         for (var argument : coalesce.arguments()) {
@@ -149,8 +152,7 @@ final class ExpressionPreprocessor implements UnaryOperator<Expr> {
                 level.planning.context, new Expr.Coalesce(coalesce.type(), arguments, 0));
     }
 
-    /// Conditions that are known ahead decide which results are looked at at all: `CASE WHEN false
-    /// THEN 1/0 END` is no error.
+    /// Folds CASE without touching unreachable results: `CASE WHEN false THEN 1/0 END` is no error.
     private Expr foldCase(Expr.Case choice) {
         var operand = optional(choice.operand());
         var whens = new ArrayList<Expr.When>();

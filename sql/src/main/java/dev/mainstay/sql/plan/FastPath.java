@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements about one row, named by its primary key: planned in one pass, because there is
-/// nothing to choose.
+/// Plans a statement about one row, named by its primary key, in one pass, because there is nothing
+/// to choose. PostgreSQL has no counterpart.
 final class FastPath {
 
     private static final Plan.Cost ONE = new Plan.Cost(0.15, 0.17, 1, 8);
@@ -33,7 +33,7 @@ final class FastPath {
         this.alias = alias;
     }
 
-    /// Null if the statement is not that simple.
+    /// Returns the plan, or null if the statement needs the full planner.
     static Plan.@Nullable Statement plan(Query query, PlanContext context) {
         if (!isPlain(query)
                 || !(query.range.getFirst() instanceof RangeEntry.Table entry)
@@ -108,7 +108,8 @@ final class FastPath {
                 context.catalog().epoch());
     }
 
-    /// Whether the condition gives one of the key's columns, by exactly the index's equality.
+    /// Records the value if the condition equates a key column with it by the index's own equality.
+    /// Returns whether it did.
     private static boolean bind(Expr condition, Relation.Index primary, @Nullable Expr[] equal) {
         if (!(condition instanceof Expr.OperatorCall call)
                 || call.kind() != OperatorForm.PLAIN
@@ -144,8 +145,8 @@ final class FastPath {
         return false;
     }
 
-    /// A constant or a parameter; calls around them are for the planner proper, which computes
-    /// them.
+    /// Returns whether the value is a constant or a parameter. Calls are left to the full planner,
+    /// which folds them.
     private static boolean isConstantOrParameter(Expr value) {
         return value instanceof Expr.Const
                 || value instanceof Expr.Param
@@ -198,7 +199,7 @@ final class FastPath {
                 ONE);
     }
 
-    /// The key's columns come behind those of the scan, which does not need them.
+    /// Builds the recheck. Key columns that the scan does not produce are appended to its row.
     private Recheck recheck() {
         var condition = query.where == null ? null : row(query.where);
         int[] places = new int[columns.size()];
@@ -229,7 +230,7 @@ final class FastPath {
                 ONE);
     }
 
-    /// The expression over what the scan gives, which grows by what is asked for.
+    /// Rewrites an expression over the scan's output, and adds the columns it needs to that output.
     private Expr row(Expr expression) {
         if (!(expression instanceof Expr.Var column)) {
             return expression instanceof Expr.Const || expression instanceof Expr.Param

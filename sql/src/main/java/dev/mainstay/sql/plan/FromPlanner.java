@@ -13,7 +13,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// FROM and WHERE of a level: which entries are read how, and how they are joined.
+/// Plans FROM and WHERE of a level: how each entry is scanned, and how they are joined.
+/// PostgreSQL's counterpart is `query_planner`.
 final class FromPlanner {
 
     /// Ordinary columns first; a row's revision comes right behind its key.
@@ -36,7 +37,7 @@ final class FromPlanner {
         this.preparer = new ExpressionPreprocessor(level, level.scope);
     }
 
-    /// Adds conditions on the rows, in the level's terms.
+    /// Adds WHERE conditions that are already preprocessed.
     void restrict(List<Expr> conditions) {
         if (!conditions.isEmpty()) {
             var more = JoinTree.Condition.ready(level.scope, conditions);
@@ -44,20 +45,20 @@ final class FromPlanner {
         }
     }
 
-    /// Says that a step above locks the rows of these entries. Call it before [#plan].
+    /// Declares that a step above locks the rows of these entries. Call it before [#plan].
     void lock(List<Integer> entries) {
         locked = entries;
         level.keepsSemiJoinMatches = !entries.isEmpty();
     }
 
-    /// How a locking step checks a row of `step` again. Call it after [#plan].
+    /// Returns how a locking step rechecks a row of `step`. Call it after [#plan].
     Recheck recheck(PlanDraft step) {
         return Objects.requireNonNull(recheck).plan(step.layout());
     }
 
-    /// @param needed expressions that will be asked of the rows
-    /// @param wanted an order that would be useful
-    /// @param top the number of first rows that count, or null for all
+    /// @param needed expressions that later steps will evaluate over the rows
+    /// @param wanted a sort order that would be useful
+    /// @param top how many leading rows are needed, or null for all
     PlanDraft plan(List<Expr> needed, List<Expr.SortKey> wanted, @Nullable Expr top) {
         needed.forEach(this::use);
         long referenced = 0;
@@ -135,7 +136,7 @@ final class FromPlanner {
         return columns == null ? List.of() : new ArrayList<>(columns.values());
     }
 
-    /// No row, because a condition is never true.
+    /// Returns a plan without rows, for a condition that is never true.
     private PlanDraft emptyResult() {
         var columns = new ArrayList<Expr>();
         var nulls = new ArrayList<Expr>();
@@ -175,7 +176,7 @@ final class FromPlanner {
         return new PlanDraft(step.plan(), step.layout(), isOrdered ? wanted : List.of());
     }
 
-    /// The cheapest way to the rows that count, a sort included where one is needed.
+    /// Returns the cheapest path for the needed rows, counting a sort where one is required.
     private Path choose(JoinRelation relation, List<Path.Order> order, @Nullable Expr top) {
         Path best = null;
         double least = 0;

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// GROUP BY, aggregates and HAVING.
+/// Plans GROUP BY, aggregates and HAVING. PostgreSQL's counterpart is `create_grouping_paths`.
 final class GroupingPlanner {
 
     /// The column that says which keys a row's grouping set leaves out.
@@ -25,14 +25,14 @@ final class GroupingPlanner {
     private final Map<Integer, Expr> grouped;
     private final List<Expr> keys = new ArrayList<>();
 
-    /// The first place of each key.
+    /// The index of each key's first occurrence in `keys`.
     private final Map<Expr, Integer> keyPositions = new HashMap<>();
 
     private final List<Integer> equalities = new ArrayList<>();
     private final Set<Expr.AggregateCall> calls = new LinkedHashSet<>();
 
-    /// With several sets a key is null where its set leaves it out, so that it is no longer the
-    /// expression that it was made of: a column of its own for each clause of GROUP BY.
+    /// The output column of each key. With several grouping sets a key is NULL where its set leaves
+    /// it out, so it differs from its expression and each GROUP BY item gets a column of its own.
     private final List<Expr> columns = new ArrayList<>();
 
     private final Map<Integer, Integer> groupPositions = new HashMap<>();
@@ -61,7 +61,8 @@ final class GroupingPlanner {
         }
     }
 
-    /// Whether there is one group at most, whatever FROM gives: then nobody has to look.
+    /// Returns whether there is at most one group whatever FROM produces, so that FROM need not
+    /// run.
     static boolean isDegenerate(Query query) {
         return !query.hasAggregates && query.groupBy.isEmpty() && query.groupingSets.size() <= 1;
     }
@@ -73,7 +74,7 @@ final class GroupingPlanner {
                 || !query.groupingSets.isEmpty();
     }
 
-    /// The order of the input that would spare the hash table.
+    /// Returns the input order that grouping wants: none, because it always hashes.
     List<Expr.SortKey> order() {
         return List.of();
     }
@@ -86,7 +87,7 @@ final class GroupingPlanner {
         return key;
     }
 
-    /// Changes `targets` so that they speak of the groups.
+    /// Adds the grouping step, and rewrites `targets` in terms of its output.
     PlanDraft plan(PlanDraft input, List<Expr> targets, @Nullable Expr having) {
         for (int i = 0; i < targets.size(); i++) {
             targets.set(i, overGroups(targets.get(i), query.targets.get(i).group()));
@@ -133,7 +134,7 @@ final class GroupingPlanner {
         return level.planning.costs;
     }
 
-    /// Columns that depend on the keys, behind the clauses' own, belong to every set.
+    /// Returns the grouping sets. Columns that only depend on the keys belong to every set.
     private List<List<Integer>> sets() {
         var sets = new ArrayList<List<Integer>>();
         for (var groups : query.groupingSets) {
@@ -157,9 +158,10 @@ final class GroupingPlanner {
         return sets;
     }
 
-    /// The expression over the groups' columns, as far as these differ from what they are made of.
+    /// Rewrites an expression over the grouping step's columns, where these differ from the
+    /// input's.
     ///
-    /// @param group of a target that is a key itself, or 0
+    /// @param group the group number if the target is itself a key, or 0
     private Expr overGroups(Expr expression, int group) {
         if (!hasSets) {
             return ExprTree.contains(expression, part -> part instanceof Expr.Grouping)
@@ -190,14 +192,14 @@ final class GroupingPlanner {
         };
     }
 
-    /// GROUPING(…) with one set: no key is left out.
+    /// Replaces GROUPING(…) by 0, since a single grouping set leaves no key out.
     private static Expr single(Expr expression) {
         return expression instanceof Expr.Grouping
                 ? new Expr.Const(Oids.INT4, -1, 0, 0)
                 : ExprTree.map(expression, GroupingPlanner::single);
     }
 
-    /// Aggregates; and columns outside of them that are no keys: they depend on the keys.
+    /// Collects the aggregates, and the ungrouped columns, which depend functionally on the keys.
     private void collect(Expr expression) {
         if (hasSets ? columns.contains(expression) : keyPositions.containsKey(expression)) {
             return;

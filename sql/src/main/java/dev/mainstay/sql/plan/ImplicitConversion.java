@@ -5,8 +5,8 @@ import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
 
-/// Brings a value to another type, where the analyzer left that to the planner: the branches of
-/// UNION and its like have only a common type.
+/// Converts a value to another type where the analyzer left that to the planner, as for the
+/// operands of a set operation. In PostgreSQL `generate_setop_tlist` does this.
 public final class ImplicitConversion {
 
     private ImplicitConversion() {}

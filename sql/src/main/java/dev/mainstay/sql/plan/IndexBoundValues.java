@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a value that a column is compared with into one of the column's own type, as an index
-/// needs it: `int8_column = 5::int4`.
+/// Converts a comparison value to the column's own type, as an index key needs it: `int8_column =
+/// 5::int4`. PostgreSQL uses cross-type btree operators instead.
 final class IndexBoundValues {
 
     private static final int INT8_LESS_OR_EQUAL = 414;
@@ -24,7 +24,7 @@ final class IndexBoundValues {
 
     private IndexBoundValues() {}
 
-    /// Null if that would not always say the same.
+    /// Returns the converted value, or null if converting could change the comparison's result.
     static @Nullable Expr fit(Expr value, int from, int column) {
         if (from == column || isSameText(from, column)) {
             return value;
@@ -50,8 +50,8 @@ final class IndexBoundValues {
         return null;
     }
 
-    /// As [#fit], for a value that must be equal: one that has no place in a smaller integer column
-    /// becomes null, which finds nothing.
+    /// Like [#fit], for an equality. A value that is out of range for a smaller integer column
+    /// becomes NULL, which finds nothing.
     static @Nullable Expr fitEqual(Expr value, int from, int column) {
         var fitted = fit(value, from, column);
         boolean isSmaller = column == Oids.INT4 || column == Oids.INT2;
@@ -72,8 +72,8 @@ final class IndexBoundValues {
         return new Expr.Case(null, List.of(when), null, column, 0);
     }
 
-    /// As [#fitEqual], for the elements of the array on the right of an equality. One that the
-    /// column cannot have is left out.
+    /// Like [#fitEqual], for the array of `= ANY`. Elements that the column cannot hold are left
+    /// out.
     static @Nullable Expr fitElements(Expr array, int equality) {
         var operator = BuiltInOperators.get(equality);
         if (operator.left() == operator.right()) {
@@ -99,7 +99,7 @@ final class IndexBoundValues {
         return new Expr.Const(column.array(), -1, PgArray.of(column, fitted.toArray()), 0);
     }
 
-    /// Dates go on where timestamps have ended.
+    /// Returns whether the value is a date beyond the range of timestamps.
     private static boolean isTooLate(Expr value, int from) {
         return from == Oids.DATE
                 && value instanceof Expr.Const known
@@ -122,23 +122,11 @@ final class IndexBoundValues {
                 0);
     }
 
-    /// The value as it was before [#fit] or [#fitEqual], to show it.
-    static Expr written(Expr value) {
-        if (value instanceof Expr.Case choice && choice.whens().size() == 1) {
-            return written(choice.whens().getFirst().result());
-        }
-        return value instanceof Expr.FunctionCall call
-                        && call.form() == Expr.Form.IMPLICIT_CAST
-                        && call.arguments().size() == 1
-                ? call.arguments().getFirst()
-                : value;
-    }
-
     private static boolean isSameText(int a, int b) {
         return isText(a) && isText(b);
     }
 
-    /// Dates and times are numbers too, but not of the same things.
+    /// Tests the SQL type, because dates and times are Java numbers too.
     private static boolean isInteger(int type) {
         return type == Oids.INT8 || type == Oids.INT4 || type == Oids.INT2;
     }
@@ -147,7 +135,7 @@ final class IndexBoundValues {
         return type == Oids.TEXT || type == Oids.VARCHAR;
     }
 
-    /// Whether each value of one type is one of the other, and compares alike.
+    /// Returns whether `to` holds every value of `from`, in the same order.
     private static boolean isWider(int from, int to) {
         return switch (to) {
             case Oids.INT8 -> from == Oids.INT4 || from == Oids.INT2;
@@ -159,7 +147,7 @@ final class IndexBoundValues {
         };
     }
 
-    /// The number in the type of an integer column, if it has a place there.
+    /// Returns the number in the type of an integer column, or null if it does not fit.
     private static @Nullable Object integer(Number number, int column) {
         if (number instanceof Float || number instanceof Double) {
             return null;

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out what conditions say about the columns of one index, from its first column on.
+/// Matches conditions to the columns of one index, from its first column on. PostgreSQL's
+/// counterpart is `match_clauses_to_index`.
 final class IndexMatcher {
 
     private final QueryLevel level;
@@ -29,7 +30,8 @@ final class IndexMatcher {
     private final Set<Clause> exact = new LinkedHashSet<>();
     private final Set<Clause> bounding = new LinkedHashSet<>();
 
-    /// What a condition says of a key. `isExact`: nothing else.
+    /// A comparison of an index column with a value. With `isExact` it expresses the whole
+    /// condition.
     private record Match(int strategy, Expr value, boolean isExact) {}
 
     IndexMatcher(IndexExpressions index, List<Clause> clauses) {
@@ -83,7 +85,8 @@ final class IndexMatcher {
                 isUnique);
     }
 
-    /// Whether the column has one value; behind an `anyOf` that is a range of one.
+    /// Binds the column to one value, and returns whether matching can continue. After an `anyOf`,
+    /// the value becomes a range and matching ends.
     private boolean equal(int position) {
         for (var clause : clauses) {
             var match = match(clause, position);
@@ -206,7 +209,7 @@ final class IndexMatcher {
         return fitted == null ? null : new Match(strategy, fitted, true);
     }
 
-    /// `(a, b) > (1, 2)` bounds a, not quite.
+    /// Derives an inexact bound on `a` from `(a, b) > (1, 2)`.
     private @Nullable Match first(Expr.RowCompare rows, int position) {
         var value = rows.right().getFirst();
         if (!isKey(rows.left().getFirst(), position)
@@ -223,7 +226,7 @@ final class IndexMatcher {
                 false);
     }
 
-    /// Whether the value is there before the table is read.
+    /// Returns whether the value can be computed before the table is read.
     private boolean isKnownBeforeScan(Expr value) {
         return !TableSets.overlap(level.bits(value), table) && !VolatilityCheck.isVolatile(value);
     }

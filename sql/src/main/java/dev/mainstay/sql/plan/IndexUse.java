@@ -6,9 +6,10 @@ import dev.mainstay.sql.query.Expr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How an index finds rows: the bounds of [Plan.IndexScan] in the query's terms.
+/// The bounds of a [Plan.IndexScan] as expressions of the query. PostgreSQL's counterpart is the
+/// `indexclauses` of an `IndexPath`.
 ///
-/// @param exact conditions that the bounds say completely; all others are asked of each row
+/// @param exact conditions that the bounds enforce completely; all others are checked on each row
 /// @param bounding all conditions that the bounds come from
 record IndexUse(
         Relation.Index index,

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a [JoinTree] says, without its order: which tables there are, which conditions tie them,
-/// and which outer joins limit the order.
+/// A [JoinTree] taken apart: its tables, the conditions that connect them, and the outer joins that
+/// restrict the join order. PostgreSQL's counterpart is `deconstruct_jointree` in `initsplan.c`.
 final class JoinGraph {
 
     final QueryLevel level;
@@ -16,27 +16,30 @@ final class JoinGraph {
     final EquivalenceClasses classes;
     final long tables;
 
-    /// Conditions that are the same for all rows.
+    /// Conditions that reference no table and become a one-time filter.
     final List<Expr> oneTimeFilters = new ArrayList<>();
 
     private final Map<Long, List<Clause>> filters = new HashMap<>();
     private final List<Clause> joinClauses = new ArrayList<>();
 
-    /// The tables of each region: the whole, then every side that an outer join can null.
+    /// The tables of each region. Region 0 is the whole tree, and every nullable side of an outer
+    /// join is another.
     private final List<Long> regions = new ArrayList<>();
 
     private final List<OuterEquality> outerEqualities = new ArrayList<>();
     private final Strictness strictness;
 
-    /// An outer join's `outside = inside`: a constant outside is one inside as well.
+    /// An outer join's `outside = inside`. If `outside` equals a constant, so does `inside` in
+    /// every matching row.
     private record OuterEquality(
             Expr outside, int region, Expr.OperatorCall condition, int inner) {}
 
-    /// @param all tables of a part of the tree
-    /// @param inner those that inner joins tie together
+    /// @param all the tables of a subtree
+    /// @param inner those of them that take part in an inner join
     private record Part(long all, long inner) {}
 
-    /// Where conditions stand: `below` is the join that they belong to, if it is an outer one.
+    /// Where a condition was written: its region, the tables in scope, and whether an outer join
+    /// above can null them.
     private record ConditionScope(int region, long all, boolean isNullable) {}
 
     JoinGraph(QueryLevel level, JoinTree tree) {
@@ -114,8 +117,8 @@ final class JoinGraph {
         return new Part(all, inner);
     }
 
-    /// The comparisons of a semi-join by which the right side may be made unique beforehand; none
-    /// if there is another condition about both sides.
+    /// Returns the equalities by which a semi-join's right side can be made unique beforehand.
+    /// Empty if another condition references the left side.
     private List<Clause> equalities(List<Expr> conditions, OuterJoin join) {
         var equalities = new ArrayList<Clause>();
         for (var condition : conditions) {
@@ -134,16 +137,18 @@ final class JoinGraph {
         return equalities;
     }
 
-    /// A condition of WHERE or of an inner join.
+    /// Files a condition of WHERE or of an inner join as a one-time filter, an equivalence or a
+    /// clause.
     private void distribute(Expr condition, ConditionScope scope) {
         long seen = level.bits(condition);
         if (seen == 0) {
-            // Without FROM there is one row, and no table that could ask for each.
+            // Without FROM there is one row, and no scan that could evaluate the condition.
             if (!scope.isNullable()
                     && (scope.all() == 0 || !VolatilityCheck.isVolatile(condition))) {
                 oneTimeFilters.add(condition);
             } else {
-                // Outer joins in this place must not move above one around it, and take it along.
+                // The outer joins in this scope must not move above an enclosing one and take the
+                // condition along.
                 add(new Clause(level, condition, delay(scope.all(), true).tables(), 0, 0, null));
             }
             return;
@@ -155,7 +160,8 @@ final class JoinGraph {
         add(new Clause(level, condition, delay.tables(), 0, delay.nullable(), null));
     }
 
-    /// A condition of an outer join. One about the right side alone restricts that side.
+    /// Files the ON condition of an outer join. A condition on the right side alone filters that
+    /// side.
     private void distribute(Expr condition, OuterJoin join, int outside, int inside) {
         long seen = level.bits(condition);
         boolean isFull = join.kind == Query.JoinKind.FULL;
@@ -168,7 +174,8 @@ final class JoinGraph {
         long kept = isFull ? join.left | join.right : join.left;
         var clause = new Clause(level, condition, tables, kept, delay.nullable(), null);
         joinClauses.add(clause);
-        // Asked below an outer join inside, it would turn rows into nulls, which it may accept.
+        // Pushed below an inner outer join, the condition would turn rows into nulls, which it may
+        // accept.
         if (!isFull
                 && !TableSets.overlap(delay.nullable(), join.right)
                 && clause.joins(join.left, join.right)
@@ -186,7 +193,8 @@ final class JoinGraph {
 
     private record Delay(long tables, long nullable) {}
 
-    /// A condition on rows that an outer join below may null has to wait for that join.
+    /// Returns the tables that a condition must wait for: it cannot be evaluated below an outer
+    /// join that may null its columns.
     private Delay delay(long seen, boolean isFilter) {
         long tables = seen;
         long nullable = 0;
@@ -243,7 +251,8 @@ final class JoinGraph {
         }
     }
 
-    /// What follows for single tables, and with a constant for all.
+    /// Derives filters from a class: between members of the same table or, if the class has a
+    /// constant, for every member.
     private void derive(EquivalenceClass known) {
         var constant = known.constant();
         if (constant == null) {
@@ -273,7 +282,8 @@ final class JoinGraph {
             if (known.region == 0) {
                 oneTimeFilters.add(simple);
             } else {
-                // Where a member is: the region as a whole may be joined only above its outer join.
+                // Attach it to a member's tables: the whole region may be joined only above its
+                // outer join.
                 add(new Clause(level, simple, someTables(known), 0, 0, known));
             }
         } else {
@@ -289,7 +299,7 @@ final class JoinGraph {
                 .orElse(regions.get(known.region));
     }
 
-    /// The conditions that can be asked when these two sides meet, and not before.
+    /// Returns the conditions that can first be evaluated at the join of these two sides.
     List<Clause> between(long a, long b) {
         var found = new ArrayList<Clause>();
         long both = a | b;
@@ -310,8 +320,8 @@ final class JoinGraph {
         return found;
     }
 
-    /// Of some joined tables those whose columns are gone, because it was only asked whether there
-    /// is a partner among them.
+    /// Returns those of the joined tables whose columns are gone, because they were the right side
+    /// of a semi-join or anti-join.
     long hidden(long tables) {
         long hidden = 0;
         for (var join : outerJoins) {
@@ -325,7 +335,7 @@ final class JoinGraph {
         return hidden;
     }
 
-    /// Whether an anti-join of these has the right side's columns, all null.
+    /// Returns whether an anti-join of these paths must produce the right side's columns as NULLs.
     boolean producesNulls(Path left, Path right) {
         for (var join : outerJoins) {
             if (join.producesNulls
@@ -337,7 +347,8 @@ final class JoinGraph {
         return false;
     }
 
-    /// Whether a condition ties these sides, so that joining them early makes sense.
+    /// Returns whether a join condition connects these sides, so that joining them early makes
+    /// sense.
     boolean areConnected(long a, long b) {
         for (var clause : joinClauses) {
             if (TableSets.overlap(clause.referenced, a)

@@ -3,7 +3,8 @@ package dev.mainstay.sql.plan;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Some tables joined, with the ways to do it that are worth keeping.
+/// A set of joined tables with the paths that are worth keeping. PostgreSQL's counterpart is the
+/// `RelOptInfo` of a join relation.
 final class JoinRelation {
 
     final long tables;
@@ -15,7 +16,7 @@ final class JoinRelation {
         this.rows = rows;
     }
 
-    /// The cheapest way that needs no other table's row, or null.
+    /// Returns the cheapest unparameterized path, or null.
     @org.jspecify.annotations.Nullable
     Path cheapest() {
         Path best = null;

@@ -6,8 +6,8 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Drops left joins that change nothing: nobody looks at the right side, and each left row has one
-/// partner there at most. Views often have such joins.
+/// Removes left joins whose right side is unused and has at most one match for each left row. Views
+/// often have such joins. PostgreSQL's counterpart is `remove_useless_joins`.
 final class JoinRemoval {
 
     private final QueryLevel level;
@@ -16,7 +16,7 @@ final class JoinRemoval {
         this.level = level;
     }
 
-    /// @param asked tables whose columns are asked for above the tree
+    /// @param asked tables whose columns are needed above the tree
     JoinTree reduce(JoinTree tree, long asked) {
         if (!OuterJoinReduction.hasOuter(tree)) {
             return tree;

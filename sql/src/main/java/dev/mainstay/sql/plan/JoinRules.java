@@ -4,8 +4,8 @@ import dev.mainstay.sql.query.Query;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which tables may be joined with which, and by what kind of join, so that outer joins give what
-/// they give in the order in which they were written.
+/// Decides which sets of tables may be joined, and by what kind of join, so that reordering keeps
+/// the result of outer joins. PostgreSQL's counterpart is `join_is_legal`.
 final class JoinRules {
 
     private final List<OuterJoin> joins;
@@ -14,14 +14,15 @@ final class JoinRules {
         this.joins = joins;
     }
 
-    /// @param join that is carried out here, or null for an inner join
-    /// @param isReversed whether its left side is the second one
-    /// @param isUniqueInner whether the right side of a semi-join is made unique, for an inner join
+    /// @param join the outer join that is performed here, or null for an inner join
+    /// @param isReversed whether its left side is the second argument
+    /// @param isUniqueInner whether a semi-join is legal here only as an inner join with its right
+    ///   side made unique
     record Choice(@Nullable OuterJoin join, boolean isReversed, boolean isUniqueInner) {}
 
     private static final Choice INNER = new Choice(null, false, false);
 
-    /// Null if these two may not be joined.
+    /// Returns how to join these two sets, or null if that join is illegal.
     @Nullable Choice choose(long a, long b) {
         Choice choice = null;
         boolean mustBeLeft = false;
@@ -40,8 +41,8 @@ final class JoinRules {
                 choice = match;
             } else if (!(TableSets.overlap(a, join.minRight)
                     && TableSets.overlap(b, join.minRight))) {
-                // The right side is being joined with a stranger: fine only below a left join
-                // that keeps it in step.
+                // The right side is being joined with an unrelated table. That is legal only as a
+                // strict left join.
                 if (join.kind != Query.JoinKind.LEFT || TableSets.overlap(a | b, join.minLeft)) {
                     return null;
                 }
@@ -57,7 +58,7 @@ final class JoinRules {
         return choice == null ? INNER : choice;
     }
 
-    /// Nothing may come between the sides of a full join.
+    /// Returns whether the join would put another table between the sides of a full join.
     private static boolean splitsFullJoin(OuterJoin join, long a, long b) {
         long whole = join.left | join.right;
         long both = a | b;
@@ -71,7 +72,7 @@ final class JoinRules {
                 && !isDone(join, b);
     }
 
-    /// Whether the outer join is not yet done, nor out of reach.
+    /// Returns whether the outer join is still pending and restricts a join of these sets.
     private static boolean concerns(OuterJoin join, long a, long b) {
         long both = a | b;
         if (!TableSets.overlap(join.minRight, both) || TableSets.contains(join.minRight, both)) {
@@ -87,7 +88,7 @@ final class JoinRules {
         return TableSets.contains(side, join.minLeft | join.minRight);
     }
 
-    /// The right side was made unique and joined already.
+    /// Returns whether the semi-join's right side was already made unique and joined.
     private static boolean isAbsorbed(OuterJoin join, long side) {
         return TableSets.contains(side, join.right) && side != join.right;
     }
@@ -110,7 +111,7 @@ final class JoinRules {
         return null;
     }
 
-    /// Whether an outer join ties these two, though no condition may.
+    /// Returns whether an outer join connects these two sets, even without a condition.
     boolean areConnected(long a, long b) {
         for (var join : joins) {
             if ((TableSets.contains(a, join.minLeft) && TableSets.contains(b, join.minRight))
@@ -122,8 +123,8 @@ final class JoinRules {
         return false;
     }
 
-    /// Tables whose rows may be handed to a join of `tables`, because it will be the right side of
-    /// a join with them anyway.
+    /// Returns the tables that may parameterize a join of `tables`, because that join will be on
+    /// the right side of an outer join with them anyway.
     long sources(long tables, long all) {
         long sources = 0;
         for (var join : joins) {

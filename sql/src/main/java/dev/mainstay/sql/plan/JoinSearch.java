@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the order of the joins: all orders for some tables, one cheap step after the other for
-/// many.
+/// Chooses the join order: by dynamic programming for a few tables, like PostgreSQL's
+/// `standard_join_search`, and greedily for many.
 final class JoinSearch {
 
     private static final int EXHAUSTIVE_TABLES_MAX = 9;
@@ -55,7 +55,9 @@ final class JoinSearch {
         return levels.getLast().isEmpty() ? null : levels.getLast().getFirst();
     }
 
-    /// @param allowsCrossJoins whether to join also what nothing ties
+    /// Builds all join relations of `size` tables.
+    ///
+    /// @param allowsCrossJoins whether to join also sets that nothing connects
     private void level(
             List<List<JoinRelation>> levels,
             int size,
@@ -81,7 +83,7 @@ final class JoinSearch {
         }
     }
 
-    /// Whether one of them has no tie with anything else.
+    /// Returns whether one of the two is connected to no other table.
     private boolean isUnconnected(JoinRelation a, JoinRelation b) {
         return isUnconnected(a.tables) || isUnconnected(b.tables);
     }
@@ -117,7 +119,7 @@ final class JoinSearch {
         return paths.rows(kind, left, right, clauses);
     }
 
-    /// Joins the two whose result costs least, until one is left; null if that led nowhere.
+    /// Repeatedly joins the pair with the cheapest result. Returns null at a dead end.
     private @Nullable JoinRelation greedy(List<JoinRelation> tables) {
         var left = new ArrayList<>(tables);
         while (left.size() > 1) {
@@ -159,7 +161,8 @@ final class JoinSearch {
         return rival == null || path.cost().total() < rival.cost().total() ? joined : best;
     }
 
-    /// The order of the statement, which is always possible; null for no table.
+    /// Joins in the statement's own order, which is always legal. Returns null if the tree has no
+    /// table.
     private @Nullable JoinRelation asWritten(JoinTree tree) {
         return switch (tree) {
             case JoinTree.Leaf leaf -> known(graph.level.bits(leaf.entry()));

@@ -6,17 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// FROM and WHERE, after simple subqueries were merged and EXISTS became a join.
+/// FROM and WHERE, after simple subqueries were merged and EXISTS and IN became joins. PostgreSQL's
+/// counterpart is a query's `jointree`.
 sealed interface JoinTree {
 
-    /// An entry of the level's range table that is read as such.
+    /// An entry of the level's range table that is scanned.
     record Leaf(int entry) implements JoinTree {}
 
-    /// Inner joins, in any order, with all that must hold for their rows.
+    /// An inner join of the items, in any order, with its conditions.
     record Inner(List<JoinTree> items, List<Condition> conditions) implements JoinTree {}
 
-    /// LEFT, FULL, SEMI or ANTI. With `isNullable` an ANTI join came from an outer one: the right
-    /// side's columns are there, and null.
+    /// A LEFT, FULL, SEMI or ANTI join. With `isNullable`, an ANTI join was reduced from an outer
+    /// join and must produce the right side's columns as NULLs.
     record Outer(
             Query.JoinKind kind,
             JoinTree left,
@@ -25,14 +26,15 @@ sealed interface JoinTree {
             boolean isNullable)
             implements JoinTree {}
 
-    /// A condition as written, which is prepared once all that it can speak of is known.
+    /// A condition as written. It is preprocessed lazily, once all subqueries that it can reference
+    /// are merged.
     final class Condition {
 
         private final NameScope scope;
         private final Expr written;
         private @Nullable List<Expr> parts;
 
-        /// One that is prepared.
+        /// Wraps conditions that are already preprocessed.
         static Condition ready(NameScope scope, List<Expr> parts) {
             var ready = new Condition(scope, Simplifier.TRUE);
             ready.parts = parts;
@@ -44,7 +46,7 @@ sealed interface JoinTree {
             this.written = written;
         }
 
-        /// What must be true, one by one.
+        /// Returns the preprocessed conjuncts.
         List<Expr> parts() {
             var ready = parts;
             if (ready == null) {

@@ -6,15 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a level's [JoinTree], and merges into the level what need not be a query of its own.
+/// Builds a level's [JoinTree], and merges simple subqueries and views into the level. PostgreSQL's
+/// counterpart is `pull_up_subqueries`.
 final class JoinTreeBuilder {
 
     private final QueryLevel level;
 
-    /// How many outer joins are around what is being built.
+    /// The number of outer joins around the item being built.
     private int outerJoins;
 
-    /// The innermost outer join around what is being built, of those that a query spells out.
+    /// The innermost explicit outer join around the item being built.
     private @Nullable Enclosing enclosing;
 
     private record Enclosing(Query.FromItem.Join join, NameScope scope) {}
@@ -23,7 +24,7 @@ final class JoinTreeBuilder {
         this.level = level;
     }
 
-    /// @param isNullable whether an outer join around it may put nulls in the place of its rows
+    /// @param isNullable whether the query is on the nullable side of an outer join
     JoinTree query(NameScope scope, boolean isNullable) {
         var items = items(scope, isNullable);
         var where = scope.query.where;
@@ -40,7 +41,8 @@ final class JoinTreeBuilder {
         return items.size() == 1 ? items.getFirst() : new JoinTree.Inner(items, List.of());
     }
 
-    /// The items of a subquery that becomes the right side of a join: it has to keep a table.
+    /// Builds the FROM items of a subquery that becomes the right side of a join, which must keep
+    /// at least one table.
     JoinTree rightSide(NameScope scope, boolean isNullable) {
         outerJoins++;
         var items = items(scope, isNullable);
@@ -134,8 +136,8 @@ final class JoinTreeBuilder {
         return tree;
     }
 
-    /// Whether the query only joins, filters and computes: then its parts can be planned together
-    /// with those around it. The level takes over locks that a clause of its own has asked for.
+    /// Returns whether the query only joins, filters and projects, so that it can be merged into
+    /// the enclosing query. It may have only the row marks that the enclosing query pushed down.
     private boolean canMerge(Query query, boolean isLateral, boolean isNullable) {
         boolean isSimple =
                 query.command == Query.Command.SELECT
@@ -155,8 +157,8 @@ final class JoinTreeBuilder {
         if (!isSimple || (isNullable && (isLateral || query.from.isEmpty()))) {
             return false;
         }
-        // The one row of a SELECT without FROM counts when the other side of an outer join has
-        // none.
+        // The single row of a SELECT without FROM matters when the other side of an outer join is
+        // empty.
         if (query.from.isEmpty() && (query.where != null || outerJoins > 0)) {
             return false;
         }

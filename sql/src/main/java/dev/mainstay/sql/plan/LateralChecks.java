@@ -6,19 +6,20 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/// What keeps a LATERAL query from being merged into the one around it: an outer join would then
-/// depend on a table that neither of its sides has.
+/// Finds LATERAL references that forbid merging a subquery, because an outer join would then depend
+/// on a table outside both its sides. In PostgreSQL `is_simple_subquery` checks this.
 final class LateralChecks {
 
     private LateralChecks() {}
 
-    /// Whether it names a table outside of `join`, an outer join in which it stands.
+    /// Returns whether the query references a table outside `join`, the outer join that contains
+    /// it.
     static boolean referencesOutside(Query lateral, Query.FromItem.Join join) {
         return references(lateral, entry -> !has(join, entry));
     }
 
-    /// Whether its FROM has an outer join, and names a table of the query around there or in an
-    /// item whose columns may get there.
+    /// Returns whether the query has an outer join and references the enclosing query from that
+    /// join, or from an item whose columns may reach it.
     static boolean referencesOutsideOwnJoin(Query lateral) {
         var from = new Query();
         from.range.addAll(lateral.range);
@@ -26,7 +27,7 @@ final class LateralChecks {
         return hasOuterJoin(lateral) && references(from, _ -> true);
     }
 
-    /// @param entries of the query around
+    /// Returns whether the query references one of these entries of the enclosing query.
     private static boolean references(Query lateral, IntPredicate entries) {
         boolean[] isNamed = {false};
         QueryWalk.all(
@@ -54,7 +55,7 @@ final class LateralChecks {
                                 entry instanceof RangeEntry.Subquery e && hasOuterJoin(e.query()));
     }
 
-    /// The outermost ones.
+    /// Returns the outermost outer joins in the item.
     private static Stream<Query.FromItem> outerJoins(Query.FromItem item) {
         if (!(item instanceof Query.FromItem.Join join)) {
             return Stream.empty();

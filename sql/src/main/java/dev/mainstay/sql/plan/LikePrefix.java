@@ -6,7 +6,8 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// What LIKE says about the beginning of a text.
+/// Extracts the fixed prefix of a pattern, so that an index can be used. PostgreSQL's counterpart
+/// is `like_support.c`.
 final class LikePrefix {
 
     private LikePrefix() {}
@@ -20,7 +21,7 @@ final class LikePrefix {
                 && BuiltInOperators.get(call.operator()).left() == Oids.TEXT;
     }
 
-    /// The fixed beginning of the pattern, or null if there is none.
+    /// Returns the fixed prefix of a LIKE pattern, or null if there is none.
     static @Nullable String prefix(Expr.OperatorCall call) {
         if (!(call.arguments().getLast() instanceof Expr.Const known)
                 || !(known.value() instanceof String pattern)) {
@@ -40,8 +41,8 @@ final class LikePrefix {
         return prefix.isEmpty() ? null : prefix.toString();
     }
 
-    /// The only text that a regular expression fits, if it is as plain as those that psql makes of
-    /// names: `^(orders)$`. Null for all others, and for other operators.
+    /// Returns the only text that matches a regular expression of the form `^(orders)$`, as psql
+    /// generates for names. Returns null for other patterns and operators.
     static @Nullable String exactMatch(Expr.OperatorCall call) {
         if (!(call.arguments().getLast() instanceof Expr.Const known)
                 || !(known.value() instanceof String pattern)
@@ -58,8 +59,8 @@ final class LikePrefix {
         return Character.isLetterOrDigit(c) || c == '_';
     }
 
-    /// The smallest text that is greater than all with this prefix, by code points; null if there
-    /// is none.
+    /// Returns the smallest text, by code points, that is greater than all texts with this prefix,
+    /// or null if there is none.
     static @Nullable String upperBound(String prefix) {
         for (int end = prefix.length(); end > 0; ) {
             int last = prefix.codePointBefore(end);

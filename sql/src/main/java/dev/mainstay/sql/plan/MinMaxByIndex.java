@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// `min` and `max` of a whole table: the first row in an index's order, instead of all rows.
+/// Plans `min` and `max` as reading the first row in an index's order. PostgreSQL's counterpart is
+/// `planagg.c`.
 final class MinMaxByIndex {
 
-    /// The operator by which the aggregate's result comes first, by the aggregate.
+    /// For each aggregate, the sort operator that puts its result first.
     private static final Map<Integer, Integer> SORTING = sorting();
 
     private static final Expr.Const ONE = new Expr.Const(Oids.INT8, -1, 1L, 0);
@@ -43,9 +44,9 @@ final class MinMaxByIndex {
         return sorting;
     }
 
-    /// What stands for each aggregate, or null if looking at all rows is better.
+    /// Returns a subquery to replace each aggregate, or null if reading all rows is better.
     ///
-    /// @param all what it costs to read all rows
+    /// @param all the cost of reading all rows
     @Nullable Map<Expr, Expr> plan(Plan.Cost all) {
         if (!isSimple()) {
             return null;
@@ -93,7 +94,8 @@ final class MinMaxByIndex {
         }
     }
 
-    /// The first value in order, if an index gives that order; else null.
+    /// Plans reading the first value in sort order. Returns null unless an index provides that
+    /// order.
     private @Nullable PlanDraft first(Expr.AggregateCall call) {
         var sorting = SORTING.get(call.function());
         if (sorting == null

@@ -11,7 +11,9 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/// INSERT, UPDATE and DELETE: a plan that finds or makes the rows, and the step that writes them.
+/// Plans INSERT, UPDATE, DELETE and MERGE: a plan that finds or computes the rows, and the
+/// [Plan.Modify] that writes them. PostgreSQL's counterparts are `preptlist.c` and
+/// `create_modifytable_path`.
 final class ModifyPlanner {
 
     private final QueryLevel level;
@@ -111,7 +113,7 @@ final class ModifyPlanner {
                 rows.plan().cost());
     }
 
-    /// What a view shows of a row that a trigger has written is not what its query would give.
+    /// Makes a view's RETURNING read the row that the trigger returned, and not the view's query.
     private Expr written(Expr expression) {
         if (table.kind() != RelationKind.VIEW) {
             return expression;
@@ -201,7 +203,7 @@ final class ModifyPlanner {
         return level.member(entry).entry().alias();
     }
 
-    /// Columns of other tables in RETURNING.
+    /// Collects the columns of other tables that a RETURNING expression needs.
     private void collectOtherColumns(Expr expression, List<Expr> needed) {
         if (expression instanceof Expr.Var column) {
             if (column.entry() != entry) {
@@ -228,7 +230,8 @@ final class ModifyPlanner {
                 where == null ? null : proposed(where, conflict.excludedEntry()));
     }
 
-    /// The existing row is input 0, the proposed one input 1, both by attribute number.
+    /// Resolves an ON CONFLICT expression: the existing row is input 0 and the proposed row input
+    /// 1.
     private Expr proposed(Expr expression, int excluded) {
         if (expression instanceof Expr.Var column) {
             return stored(column, column.entry() == excluded ? 1 : 0);
@@ -256,7 +259,7 @@ final class ModifyPlanner {
         return new Expr.Row(column.type(), fields, names, 0);
     }
 
-    /// RETURNING sees the written row as input 0, the plan's row as input 1.
+    /// Resolves RETURNING expressions: the written row is input 0 and the plan's row input 1.
     private final class ReturningResolver {
 
         private final RowLayout below;

@@ -5,25 +5,25 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The names that the expressions of one query refer to. The queries of a statement are nested, and
-/// an expression counts outwards; when the planner merges a query into the one around it, both keep
-/// their scopes, but then these belong to the same [QueryLevel].
+/// Resolves the column and CTE references of one query. A reference counts enclosing queries
+/// outwards. When the planner merges a query into the enclosing one, both keep their scopes but
+/// share one [QueryLevel]; PostgreSQL renumbers the `Var`s instead.
 final class NameScope {
 
     final QueryLevel level;
     final Query query;
     final @Nullable NameScope parent;
 
-    /// What is added to a range entry's number in the query to have its number in the level.
+    /// Added to a range entry's number in the query, this yields its number in the level.
     final int offset;
 
     /// The plans of the common table expressions that are computed once, by name.
     final Map<String, Integer> ctePlans = new HashMap<>();
 
-    /// Those that stand where they are read.
+    /// The common table expressions that are inlined, by name.
     final Map<String, Query> inlined = new HashMap<>();
 
-    /// What a recursive one reads while it is computed: the number of its union.
+    /// The id of each recursive CTE's union, which its self-reference reads.
     final Map<String, Integer> workTables = new HashMap<>();
 
     NameScope(QueryLevel level, Query query, @Nullable NameScope parent, int offset) {

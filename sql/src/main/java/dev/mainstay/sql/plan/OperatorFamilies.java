@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Which operators agree on what equal and smaller mean: PostgreSQL's btree operator families. A
-/// member's strategy is 1 for <, 2 for <=, 3 for =, 4 for >=, 5 for >.
+/// PostgreSQL's btree operator families (`pg_amop`): sets of operators that agree on equality and
+/// order. A member's strategy is 1 for <, 2 for <=, 3 for =, 4 for >=, 5 for >.
 final class OperatorFamilies {
 
     static final int LESS = 1;
@@ -55,17 +55,17 @@ final class OperatorFamilies {
         }
     }
 
-    /// Types and families have oids below 2¹⁶ where they are built in.
+    /// Packs a look-up key. Built-in types and families have oids below 2¹⁶.
     private static long key(int family, int left, int right, int strategy) {
         return ((long) family << 44) ^ ((long) left << 24) ^ ((long) right << 4) ^ strategy;
     }
 
-    /// Where an operator stands; empty if it has nothing to do with an order.
+    /// Returns the operator's memberships; empty if it is no btree operator.
     static List<Member> of(int operator) {
         return ALL.byOperator.getOrDefault(operator, List.of());
     }
 
-    /// The operator's strategy in a family, or 0.
+    /// Returns the operator's strategy in a family, or 0.
     static int strategy(int operator, int family) {
         for (var member : of(operator)) {
             if (member.family() == family) {
@@ -75,18 +75,18 @@ final class OperatorFamilies {
         return 0;
     }
 
-    /// The family's operator for these types, or 0.
+    /// Returns the family's operator for these types, or 0.
     static int operator(int family, int left, int right, int strategy) {
         return ALL.byTypes.getOrDefault(key(family, left, right, strategy), 0);
     }
 
-    /// The family of an index's column, by its operator class or, without one, by its type.
+    /// Returns the family of an index column, by its operator class or else by its type.
     static int family(int operatorClass, int type) {
         var family = ALL.familyOfClass.get(operatorClass);
         return family != null ? family : ALL.defaultFamily.getOrDefault(type, 0);
     }
 
-    /// The family in which the operator is equality, or 0.
+    /// Returns the family in which the operator is equality, or 0.
     static int equalityFamily(int operator) {
         for (var member : of(operator)) {
             if (member.strategy() == EQUAL) {
@@ -96,7 +96,8 @@ final class OperatorFamilies {
         return 0;
     }
 
-    /// For an equality, the one that compares values of only its left or only its right type.
+    /// Returns the equality operator whose two inputs both have this operator's left, or right,
+    /// type.
     static int sameType(int equality, boolean isLeft) {
         var operator = BuiltInOperators.get(equality);
         int type = isLeft ? operator.left() : operator.right();
@@ -104,13 +105,13 @@ final class OperatorFamilies {
         return same == 0 ? equality : same;
     }
 
-    /// The call whose result is the opposite, or null.
+    /// Returns the call with the opposite result, or null.
     static Expr.@Nullable OperatorCall negator(Expr.OperatorCall call) {
         var operator = BuiltInOperators.of(call.operator());
         return operator == null ? null : replaced(call, operator.negator(), call.arguments());
     }
 
-    /// The same comparison the other way round, or null.
+    /// Returns the same comparison with swapped operands, or null.
     static Expr.@Nullable OperatorCall commuted(Expr.OperatorCall call) {
         var operator = BuiltInOperators.of(call.operator());
         return operator == null

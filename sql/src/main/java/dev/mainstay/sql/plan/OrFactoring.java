@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// Takes out what all branches of an OR have in common: `(a AND b) OR (a AND c)` is `a AND (b OR
-/// c)`, and `a` may lead to an index.
+/// Factors out what all branches of an OR have in common: `(a AND b) OR (a AND c)` becomes `a AND
+/// (b OR c)`, and `a` may then use an index. PostgreSQL's counterpart is `find_duplicate_ors`.
 final class OrFactoring {
 
     private OrFactoring() {}

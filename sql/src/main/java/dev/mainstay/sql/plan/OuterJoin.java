@@ -3,8 +3,8 @@ package dev.mainstay.sql.plan;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
 
-/// A join that is not free to move: LEFT, FULL, SEMI or ANTI, and which tables must be joined on
-/// either side before it. (PostgreSQL's `SpecialJoinInfo`, by the same rules.)
+/// A LEFT, FULL, SEMI or ANTI join, with the tables that must be joined on either side before it.
+/// PostgreSQL's `SpecialJoinInfo`, with the same rules.
 final class OuterJoin {
 
     final Query.JoinKind kind;
@@ -14,21 +14,22 @@ final class OuterJoin {
 
     final long right;
 
-    /// Those that the join cannot do without.
+    /// The smallest sets of tables that the two sides must contain.
     long minLeft;
 
     long minRight;
 
-    /// Whether the condition is never true for a left row that another outer join made of nulls.
+    /// Whether the condition is never true for a left row that another outer join has nulled.
     boolean isStrict;
 
-    /// A condition further up sees both sides: joins above may not slip below this one.
+    /// Whether a higher condition references both sides, so that joins above may not move below
+    /// this one.
     boolean delaysUpper;
 
-    /// An anti-join that was an outer one, whose right columns are still asked for.
+    /// Whether this anti-join was reduced from an outer join whose right columns are still needed.
     boolean producesNulls;
 
-    /// For SEMI: the right operands, if the whole condition is a list of equalities; else empty.
+    /// For SEMI, the join's equalities if its condition consists only of such; else empty.
     List<Clause> equalities = List.of();
 
     OuterJoin(Query.JoinKind kind, long left, long right) {
@@ -39,11 +40,11 @@ final class OuterJoin {
         this.minRight = right;
     }
 
-    /// Reduces what must be joined first to what the condition and the joins below ask for.
+    /// Shrinks the sides to the tables that the condition and the lower joins require.
     ///
-    /// @param seen tables in the condition
-    /// @param strict tables without which the condition is not true
-    /// @param inner tables below that are joined by inner joins
+    /// @param seen the tables that the condition references
+    /// @param strict the tables for which the condition is strict
+    /// @param inner the tables below that take part in inner joins
     void reduce(long seen, long strict, long inner, List<OuterJoin> below, QueryLevel level) {
         isStrict = TableSets.overlap(strict, left);
         if (kind == Query.JoinKind.FULL) {

@@ -8,15 +8,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Makes outer joins simpler where a condition above them refuses the rows that they add: `LEFT
-/// JOIN b … WHERE b.x = 1` is an inner join, `LEFT JOIN b ON b.x = a.x … WHERE b.x IS NULL` asks
-/// for rows without a partner.
+/// Simplifies outer joins by the conditions above them: `LEFT JOIN b … WHERE b.x = 1` is an inner
+/// join, and `LEFT JOIN b ON b.x = a.x … WHERE b.x IS NULL` an anti-join. PostgreSQL's counterpart
+/// is `reduce_outer_joins`.
 final class OuterJoinReduction {
 
     private final QueryLevel level;
     private final Strictness strictness;
 
-    /// Columns that an anti-join makes null: nobody has to ask that again.
+    /// Columns that an anti-join makes NULL, so that their IS NULL tests can be dropped.
     private final Set<Expr> settled = new HashSet<>();
 
     OuterJoinReduction(QueryLevel level) {
@@ -24,9 +24,9 @@ final class OuterJoinReduction {
         this.strictness = new Strictness(level);
     }
 
-    /// Forgets the null columns of anti-joins that nobody asks for.
+    /// Drops the NULL columns of anti-joins where nothing needs them.
     ///
-    /// @param asked tables whose columns are asked for above the tree
+    /// @param asked tables whose columns are needed above the tree
     static JoinTree withoutNulls(QueryLevel level, JoinTree tree, long asked) {
         if (!hasOuter(tree)) {
             return tree;
@@ -53,7 +53,8 @@ final class OuterJoinReduction {
         };
     }
 
-    /// Tables that the conditions of the other items speak of, as those of a LATERAL one may.
+    /// Returns the tables that conditions inside the other items reference, as a LATERAL item's
+    /// may.
     static long beside(QueryLevel level, JoinTree.Inner inner, JoinTree own) {
         long bits = 0;
         for (var item : inner.items()) {
@@ -62,7 +63,7 @@ final class OuterJoinReduction {
         return bits;
     }
 
-    /// Tables that any condition inside the tree speaks of.
+    /// Returns the tables that any condition inside the tree references.
     static long inside(QueryLevel level, JoinTree tree) {
         return switch (tree) {
             case JoinTree.Leaf _ -> 0;
@@ -80,7 +81,7 @@ final class OuterJoinReduction {
         };
     }
 
-    /// Tables that the conditions speak of.
+    /// Returns the tables that the conditions reference.
     static long bits(QueryLevel level, List<JoinTree.Condition> conditions) {
         long bits = 0;
         for (var condition : JoinTree.parts(conditions)) {
@@ -97,8 +98,8 @@ final class OuterJoinReduction {
         };
     }
 
-    /// @param present tables whose rows are real in every row that counts above
-    /// @param absent columns that are null in every row that counts above
+    /// @param present tables whose nulled rows a condition above rejects
+    /// @param absent columns that a condition above requires to be NULL
     JoinTree reduce(JoinTree tree, long present, List<Expr> absent) {
         if (!hasOuter(tree)) {
             return tree;
@@ -187,7 +188,8 @@ final class OuterJoinReduction {
         var reducedRight = reduce(right, needed, List.of());
         boolean isAnti = false;
         for (var column : absent) {
-            // A partner has a value in this column: the join's condition or the table demands it.
+            // In a matching row this column is not NULL: the join condition or a constraint demands
+            // that.
             if (column instanceof Expr.Var v
                     && TableSets.contains(level.bits(right), level.bits(v))
                     && (needsValue(conditions, v) || isNotNull(right, v))) {
@@ -203,7 +205,7 @@ final class OuterJoinReduction {
                 isAnti);
     }
 
-    /// Whether the column is NOT NULL, and no outer join on the way down could change that.
+    /// Returns whether the column is NOT NULL, and no outer join in the tree could null it.
     private boolean isNotNull(JoinTree tree, Expr.Var column) {
         return !hasOuter(tree)
                 && column.attribute() > 0
@@ -212,7 +214,7 @@ final class OuterJoinReduction {
                 && level.planning.relation(table.relation()).column(column.attribute()).isNotNull();
     }
 
-    /// Whether one of the conditions compares just this column by a strict operator.
+    /// Returns whether one of the conditions compares this very column by a strict operator.
     private boolean needsValue(List<Expr> conditions, Expr.Var column) {
         for (var condition : conditions) {
             if (condition instanceof Expr.OperatorCall call

@@ -5,28 +5,29 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
 
-/// One way to get the rows of some tables, while ways are compared. (PostgreSQL's `Path`.)
+/// One candidate way to produce the rows of some tables, with its cost. PostgreSQL's `Path`.
 sealed interface Path {
 
-    /// Whose rows it gives, as bits.
+    /// Returns the tables whose rows the path produces, as a set of bits.
     long tables();
 
-    /// Tables whose present row it must be handed; a loop over them runs it again for each.
+    /// Returns the tables that parameterize the path. A nested loop runs the path again for each of
+    /// their rows.
     long requiredOuter();
 
-    /// Of one run.
+    /// Returns the cost of one run.
     Plan.Cost cost();
 
     List<Order> order();
 
-    /// Conditions on tables of [#requiredOuter] that hold already, because the values were handed
-    /// down.
+    /// Returns the join conditions with tables of [#requiredOuter] that the path enforces already.
     List<Clause> applied();
 
-    /// One key of an order; `expression` stands for all that are equal to it.
+    /// One key of a sort order, PostgreSQL's `PathKey`. `expression` stands for its whole
+    /// equivalence class.
     record Order(Expr expression, int family, boolean isDescending, boolean areNullsFirst) {}
 
-    /// Reads one table. `use` is null without an index.
+    /// Reads one table. `use` is null if no index is used.
     record Scan(
             BaseTable table,
             @org.jspecify.annotations.Nullable IndexUse use,
@@ -46,10 +47,11 @@ sealed interface Path {
         }
     }
 
-    /// The branches of an OR, each by an index of its own.
+    /// Reads each branch of an OR by an index of its own, where PostgreSQL would use a `BitmapOr`.
     ///
-    /// @param mayOverlap whether a row can be in two of them; then each gives the row's key too
-    /// @param filters that the parts do not check
+    /// @param mayOverlap whether a row can be in two branches; then each also produces the row's
+    ///   key
+    /// @param filters conditions that the branches do not check
     record IndexOr(
             BaseTable table,
             List<Path> parts,
@@ -78,7 +80,8 @@ sealed interface Path {
         }
     }
 
-    /// `on` decides who is whose partner, `filters` what stays afterwards.
+    /// A nested loop or hash join. `on` decides which rows match; `filters` apply to the join's
+    /// result.
     record Join(
             Query.JoinKind kind,
             Path left,
@@ -93,7 +96,7 @@ sealed interface Path {
             List<Clause> applied)
             implements Path {}
 
-    /// Keeps the rows, for a loop that reads them again.
+    /// Materializes the input for a nested loop that reads it repeatedly.
     record Materialized(Path input, Plan.Cost cost) implements Path {
         @Override
         public long tables() {
@@ -116,8 +119,8 @@ sealed interface Path {
         }
     }
 
-    /// Each combination of the right operands of these equalities once: makes a semi-join an
-    /// ordinary one.
+    /// Removes duplicates in the right operands of these equalities, so that a semi-join can run as
+    /// an inner join.
     record Deduplicated(Path input, List<Clause> equalities, Plan.Cost cost) implements Path {
         @Override
         public long tables() {

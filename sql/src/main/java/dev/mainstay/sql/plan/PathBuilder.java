@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes plans of the chosen [Path]s. Where a loop hands values to its right side, columns of the
-/// left one become parameters there.
+/// Turns the chosen [Path] into a plan, like PostgreSQL's `createplan.c`. Where a nested loop's
+/// right side uses columns of its left side, those become parameters.
 final class PathBuilder {
 
     /// The operator `=` of `bytea`.
@@ -29,7 +29,7 @@ final class PathBuilder {
         this.level = graph.level;
     }
 
-    /// The left row of a loop whose right side is being built.
+    /// A nested loop whose right side is being built, with the layout of its left row.
     private final class Loop {
 
         final long tables;
@@ -44,7 +44,7 @@ final class PathBuilder {
             this.outer = outer;
         }
 
-        /// The expression with this loop's row, and those around it, at hand.
+        /// Resolves an expression against the left rows of this loop and the enclosing loops.
         Expr value(Expr expression) {
             return new SlotResolver(row, null, this::missing).apply(expression);
         }
@@ -78,7 +78,8 @@ final class PathBuilder {
         return new SlotResolver(left, right, column -> missing((Expr.Var) column, left, right));
     }
 
-    /// A computed column that is asked for before it was made a column stands for its expression.
+    /// Resolves a column that the inputs lack: as a loop's parameter or, for a placeholder that is
+    /// not computed yet, as its expression.
     private Expr missing(Expr.Var column, RowLayout left, @Nullable RowLayout right) {
         var placeholder = level.placeholder(column.entry());
         return placeholder == null || isColumn(column, around)
@@ -86,7 +87,7 @@ final class PathBuilder {
                 : resolver(left, right).apply(placeholder.expression());
     }
 
-    /// Whether one of the loops has it in its row.
+    /// Returns whether the left row of one of the loops has the column.
     private static boolean isColumn(Expr column, @Nullable Loop from) {
         for (var loop = from; loop != null; loop = loop.outer) {
             if (loop.row.indexOf(column) >= 0) {
@@ -111,7 +112,7 @@ final class PathBuilder {
         return level.placeholders().isEmpty() ? step : computed(step, visible(path));
     }
 
-    /// Tables whose columns the rows have.
+    /// Returns the tables whose columns the path's rows have.
     private long visible(Path path) {
         return switch (path) {
             case Path.Scan _, Path.IndexOr _ -> path.tables();
@@ -136,7 +137,7 @@ final class PathBuilder {
                         && !graph.producesNulls(join.left(), join.right()));
     }
 
-    /// Adds the columns that have to be computed as soon as these tables are joined.
+    /// Adds the placeholders that must be computed as soon as these tables are joined.
     private PlanDraft computed(PlanDraft step, long tables) {
         var columns = new ArrayList<Expr>();
         var expressions = new ArrayList<Expr>();
@@ -150,7 +151,7 @@ final class PathBuilder {
         return columns.isEmpty() ? step : with(step, columns, expressions);
     }
 
-    /// Adds columns with what these expressions give.
+    /// Adds columns that hold the values of these expressions.
     private PlanDraft with(PlanDraft step, List<Expr> columns, List<Expr> expressions) {
         var resolver = resolver(step.layout(), null);
         var all = new ArrayList<>(resolver.all(step.layout().columns()));
@@ -280,7 +281,8 @@ final class PathBuilder {
         return Simplifier.conjunction(expressions);
     }
 
-    /// A subquery or function: its own plan, with a filter on it, and whole rows made of columns.
+    /// Builds the scan of a subquery or function: its own plan, its whole-row columns, and a
+    /// filter.
     private PlanDraft subPlanScan(Path.Scan path, RowLayout layout) {
         var table = path.table();
         var step = java.util.Objects.requireNonNull(table.subPlan);
@@ -312,7 +314,8 @@ final class PathBuilder {
         return filtered(step, table.filters, path.cost());
     }
 
-    /// Fills a parameter that a lateral subquery was planned with; false if that takes no row.
+    /// Makes the enclosing loop set a LATERAL parameter. Returns false if the value references no
+    /// table.
     private boolean assignInLoop(Plan.Assign value) {
         long tables = level.bits(value.value());
         for (var loop = around; loop != null; loop = loop.outer) {
@@ -401,7 +404,8 @@ final class PathBuilder {
         return joined(path, plan, left, right);
     }
 
-    /// The compared columns are the keys; the others come from any row.
+    /// Removes duplicates by grouping on the compared columns. The other columns come from any row
+    /// of the group.
     private PlanDraft deduplicate(Path.Deduplicated path) {
         var input = build(path.input());
         var keys = new ArrayList<Expr>();

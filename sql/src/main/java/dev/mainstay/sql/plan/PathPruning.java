@@ -2,7 +2,7 @@ package dev.mainstay.sql.plan;
 
 import java.util.List;
 
-/// Drops ways that are no better than another one in anything.
+/// Drops paths that are in no respect better than another. PostgreSQL's counterpart is `add_path`.
 final class PathPruning {
 
     private static final double FUZZ_FACTOR = 1.01;
@@ -20,7 +20,8 @@ final class PathPruning {
         }
     }
 
-    /// Whether a way with these costs, to the same rows as the others, need not be made at all.
+    /// Returns whether an existing path dominates one with these properties, so that it need not be
+    /// built.
     static boolean isDominated(
             List<Path> paths,
             double startup,
@@ -38,7 +39,7 @@ final class PathPruning {
         return false;
     }
 
-    /// Adds a way unless there is a better one, and drops those that it beats.
+    /// Adds a path unless another dominates it, and drops the paths that it dominates.
     static void add(List<Path> paths, Path path) {
         for (var other : paths) {
             if (isWorse(path, other, true)) {
@@ -49,7 +50,7 @@ final class PathPruning {
         paths.add(path);
     }
 
-    /// @param isLater who goes if both are alike
+    /// @param isLater whether `path` loses a tie
     private static boolean isWorse(Path path, Path other, boolean isLater) {
         var cost = path.cost();
         var least = other.cost();

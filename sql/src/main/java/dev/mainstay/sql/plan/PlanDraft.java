@@ -8,8 +8,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// A plan under construction: what its rows hold, and by which of the query's expressions they are
-/// ordered.
+/// A plan under construction, with the query's expressions that its columns hold and that its rows
+/// are sorted by. PostgreSQL keeps these in a path's `PathTarget` and `pathkeys`.
 record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
 
     SlotResolver resolver() {
@@ -40,7 +40,7 @@ record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
         return true;
     }
 
-    /// Gives exactly these expressions.
+    /// Returns a plan that produces exactly these expressions.
     PlanDraft project(List<Expr> expressions, Costs costs) {
         if (expressions.equals(layout.columns())) {
             return this;
@@ -56,7 +56,7 @@ record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
                 ready.order);
     }
 
-    /// Adds columns for those of these expressions that are computed and not there yet.
+    /// Adds a column for each of these expressions that is not constant and not yet a column.
     PlanDraft withColumns(List<Expr> expressions, Costs costs) {
         var all = new ArrayList<>(layout.columns());
         var present = new HashSet<>(all);
@@ -68,8 +68,8 @@ record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
         return all.size() == layout.size() ? this : project(all, costs);
     }
 
-    /// Runs the set-returning functions inside these expressions, inner ones first; those that can
-    /// run at the same time do so side by side.
+    /// Adds steps that run the set-returning functions in these expressions, inner calls first.
+    /// Calls at the same depth run side by side.
     private PlanDraft withSets(List<Expr> expressions, Costs costs) {
         var step = this;
         while (true) {
@@ -97,7 +97,7 @@ record PlanDraft(Plan plan, RowLayout layout, List<Expr.SortKey> order) {
         }
     }
 
-    /// The calls that return sets, have not run, and whose arguments are ready.
+    /// Collects the set-returning calls that have not run and whose arguments are available.
     private void collectSets(Expr expression, List<Expr> calls) {
         if (layout.indexOf(expression) >= 0 || !hasSet(expression)) {
             return;

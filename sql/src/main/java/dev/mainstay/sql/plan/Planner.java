@@ -5,7 +5,8 @@ import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds out how a statement is best carried out: from what it asks for to the steps that do it.
+/// The planner's entry point: turns an analyzed query into a plan. PostgreSQL's counterpart is
+/// `standard_planner`.
 public final class Planner {
 
     private Planner() {}
@@ -35,7 +36,7 @@ public final class Planner {
         };
     }
 
-    /// What a statement gives, known before it is planned.
+    /// Returns a statement's output columns, which are known without planning it.
     public static List<Plan.OutputColumn> columns(Query query) {
         var targets = query.command == Query.Command.SELECT ? query.targets : query.returning;
         var columns = new ArrayList<Plan.OutputColumn>(targets.size());

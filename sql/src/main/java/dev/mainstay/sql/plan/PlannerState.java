@@ -7,7 +7,8 @@ import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the queries of one statement share while they are planned.
+/// The state that all query levels of one statement share during planning. PostgreSQL's
+/// `PlannerGlobal`.
 final class PlannerState {
 
     final PlanContext context;
@@ -15,7 +16,7 @@ final class PlannerState {
     final List<Integer> relations = new ArrayList<>();
     final Costs costs;
 
-    /// Whether any query of the statement has FOR UPDATE or its like.
+    /// Whether any query of the statement has a locking clause.
     boolean locksRows;
 
     final Expansion expansion = new Expansion();
@@ -36,8 +37,8 @@ final class PlannerState {
         return parameters;
     }
 
-    /// A number that no other expression has as its location: keeps two calls of a volatile
-    /// function apart, which would be equal else.
+    /// Returns a unique fake location, which keeps two identical calls of a volatile function from
+    /// comparing equal.
     int newStamp() {
         return --stamps;
     }
@@ -51,7 +52,7 @@ final class PlannerState {
         return subPlans.size() - 1;
     }
 
-    /// The relation of a range entry; noted as one that the plan relies on.
+    /// Returns a relation, and records that the plan depends on it.
     Relation relation(int oid) {
         var relation = context.catalog().relation(oid);
         if (relation == null) {

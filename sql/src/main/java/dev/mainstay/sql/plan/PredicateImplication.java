@@ -7,8 +7,8 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Types;
 import java.util.List;
 
-/// Whether a condition is true wherever others are, as far as simple rules can tell; for partial
-/// indexes.
+/// Proves by simple rules that some conditions imply another, for partial indexes. PostgreSQL's
+/// counterpart is `predtest.c`.
 final class PredicateImplication {
 
     private PredicateImplication() {}
@@ -46,7 +46,7 @@ final class PredicateImplication {
                 && compares(wanted, have);
     }
 
-    /// Whether the condition cannot be true where this expression is null.
+    /// Returns whether `known` cannot be true if the expression is NULL.
     private static boolean needs(Expr known, Expr expression) {
         return switch (known) {
             case Expr.OperatorCall call ->
@@ -63,7 +63,7 @@ final class PredicateImplication {
                 || (argument instanceof Expr.Relabel label && isOver(label.argument(), expression));
     }
 
-    /// `x > 10` implies `x > 5`, `x = 7` too.
+    /// Compares two bounds on the same expression: both `x > 10` and `x = 7` imply `x > 5`.
     private static boolean compares(Expr.OperatorCall wanted, Expr.OperatorCall have) {
         if (wanted.kind() != OperatorForm.PLAIN
                 || have.kind() != OperatorForm.PLAIN
@@ -91,7 +91,7 @@ final class PredicateImplication {
         return false;
     }
 
-    /// @param order of the known value and the wanted bound
+    /// @param order the result of comparing the known value with the wanted bound
     private static boolean holds(int wanted, int have, int order) {
         return switch (wanted) {
             case OperatorFamilies.LESS ->

@@ -8,20 +8,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Decides which conditions from outside a subquery can ask itself without changing its result, and
-/// whether before or after its groups are made.
+/// Decides which outer conditions a subquery can evaluate itself without changing the result, and
+/// whether as WHERE or as HAVING. PostgreSQL's counterpart is `qual_is_pushdown_safe`.
 final class Pushdown {
 
     private final Query query;
     private final List<Expr> results;
     private final List<Expr> targets;
 
-    /// Conditions on single rows, and on groups.
+    /// The accepted conditions on single rows, and below on groups.
     final List<Expr> where = new ArrayList<>();
 
     final List<Expr> having = new ArrayList<>();
 
-    /// @param targets all of the query's, prepared; `results` those that are no junk
+    /// @param targets all of the query's targets, preprocessed; `results` leaves out the junk
+    ///   columns
     Pushdown(Query query, List<Expr> targets, List<Expr> results) {
         this.query = query;
         this.targets = targets;
@@ -75,7 +76,7 @@ final class Pushdown {
         return !condition.references(results, column -> !keys.contains(column));
     }
 
-    /// Moves conditions on groups before the grouping where they speak of the keys alone.
+    /// Moves HAVING conditions that reference only group keys to WHERE.
     static void moveDown(Query query, List<Expr> having, List<Expr> where) {
         if (query.groupBy.isEmpty() || query.groupingSets.size() > 1) {
             return;

@@ -4,16 +4,16 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import java.util.List;
 
-/// A condition on the result of a subquery, offered to the subquery: the earlier rows go, the
-/// better.
+/// A condition on the result of a subquery, offered to that subquery so that rows are dropped
+/// early. See [Pushdown].
 final class PushedCondition {
 
-    /// In the terms of the query outside; its only columns are those of `entry`.
+    /// An expression of the enclosing query, which references only columns of `entry`.
     final Expr condition;
 
     private final int entry;
 
-    /// Whether the subquery asks it itself, so that nobody else has to.
+    /// Whether the subquery evaluates the condition, so that the enclosing query need not.
     boolean isTaken;
 
     private PushedCondition(Expr condition, int entry) {
@@ -34,7 +34,7 @@ final class PushedCondition {
         return new PushedCondition(condition, entry);
     }
 
-    /// The same for an operand of a union, whose columns may have other types.
+    /// Returns the condition for an operand of a UNION, whose columns may have other types.
     PushedCondition to(int operand, List<? extends Expr> columns) {
         return new PushedCondition(converted(condition, columns), operand);
     }
@@ -47,7 +47,7 @@ final class PushedCondition {
         return ExprTree.map(expression, child -> converted(child, columns));
     }
 
-    /// The condition over what the columns of the result are made of.
+    /// Returns the condition with each column replaced by the subquery's expression for it.
     Expr over(List<? extends Expr> results) {
         return over(condition, results);
     }
@@ -59,7 +59,7 @@ final class PushedCondition {
         return ExprTree.map(expression, child -> over(child, results));
     }
 
-    /// Whether one of the result's columns that it speaks of is what `test` looks for.
+    /// Returns whether the condition references a result column whose expression passes `test`.
     boolean references(List<? extends Expr> results, java.util.function.Predicate<Expr> test) {
         return ExprTree.contains(
                 condition,
@@ -69,7 +69,7 @@ final class PushedCondition {
                                 && test.test(results.get(column.attribute() - 1)));
     }
 
-    /// How many nodes the condition gains when `results` stand for its columns.
+    /// Returns how many nodes the condition gains when `results` replace its columns.
     long growth(List<Expr> results) {
         return Expansion.nodes(over(results)) - Expansion.nodes(condition);
     }

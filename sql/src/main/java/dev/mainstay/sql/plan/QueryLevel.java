@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A query that gets a plan of its own, with those merged into it: their range entries in one list,
-/// and the values that it is handed from the levels around it.
+/// A query that gets a plan of its own, together with the subqueries merged into it: their combined
+/// range table, and the parameters it receives from enclosing levels. PostgreSQL's `PlannerInfo`.
 final class QueryLevel {
 
     private static final int FIRST_PLACEHOLDER = 1 << 20;
@@ -28,37 +28,37 @@ final class QueryLevel {
     private final List<Member> members = new ArrayList<>();
     private final Map<Outer, Expr.Param> outer = new LinkedHashMap<>();
 
-    /// Columns that are expressions over other entries, as far as they were asked for.
+    /// A cache of the expressions that columns of joins and merged subqueries stand for.
     private final Map<Long, Expr> computed = new HashMap<>();
 
-    /// Entries with a bit of their own, by its number.
+    /// The entry that each bit of a table set stands for.
     private final List<Integer> tables = new ArrayList<>();
 
-    /// What joins and merged queries have become, by their entry.
+    /// The join tree of each join and merged subquery, by entry.
     private final Map<Integer, JoinTree> trees = new HashMap<>();
 
     private final Map<Integer, Merged> merged = new HashMap<>();
     private final List<Placeholder> placeholders = new ArrayList<>();
 
-    /// Conditions on the result that this level may ask itself.
+    /// Conditions on the result that the enclosing level offers to this one.
     List<PushedCondition> pushed = List.of();
 
-    /// The places of the result's columns that are asked for, or null for all.
+    /// The positions of the result columns that the enclosing level needs, or null for all.
     @Nullable Set<Integer> wanted;
 
-    /// Whether a run with the same parameters may give something else.
+    /// Whether two runs with the same parameters may produce different rows.
     boolean isVolatile;
 
-    /// Whether semi-joins keep the columns of their partner, because a [Recheck] needs them.
+    /// Whether semi-joins keep the columns of their matching row, because a [Recheck] needs them.
     boolean keepsSemiJoinMatches;
 
-    /// A range entry, and where its own expressions belong.
+    /// A range entry, and the scope of its own expressions.
     record Member(RangeEntry entry, NameScope scope) {}
 
     private record Merged(NameScope scope, JoinTree tree, boolean isNullable) {}
 
-    /// A computed column of a merged query that an outer join can turn into null: computed once all
-    /// of the query's `tables` are joined.
+    /// A computed column of a merged subquery that an outer join can null; PostgreSQL's
+    /// `PlaceHolderVar`. It is computed as soon as all of the subquery's `tables` are joined.
     record Placeholder(int entry, Expr expression, long tables) {
 
         Expr.Var column() {
@@ -66,10 +66,10 @@ final class QueryLevel {
         }
     }
 
-    /// An expression of a level further out.
+    /// An expression of an enclosing level.
     private record Outer(QueryLevel owner, Expr expression) {}
 
-    /// @param around where the query's references outwards begin
+    /// @param around the scope of the enclosing query, or null
     QueryLevel(
             PlannerState planning,
             @Nullable QueryLevel parent,
@@ -95,7 +95,7 @@ final class QueryLevel {
         }
     }
 
-    /// Entries count from 1.
+    /// Returns a range entry; entries count from 1.
     Member member(int entry) {
         return members.get(entry - 1);
     }
@@ -114,8 +114,8 @@ final class QueryLevel {
         members.set(entry - 1, new Member(by, in));
     }
 
-    /// What a column of the range table is here: itself, or for the columns of joins and merged
-    /// queries an expression.
+    /// Resolves a column: that of a join or merged subquery to its expression, and any other to
+    /// itself.
     Expr column(Expr.Var column) {
         boolean isJoin =
                 column.entry() <= members.size()
@@ -165,14 +165,14 @@ final class QueryLevel {
         return source.isNullable() ? nullable(expression, source.tree()) : expression;
     }
 
-    /// Whether columns of merged queries must stay columns, because grouping sets make nulls of
-    /// them.
+    /// Returns whether columns of merged subqueries must stay columns, because grouping sets can
+    /// null them.
     boolean keepsColumns() {
         return scope.query.groupingSets.size() > 1;
     }
 
-    /// An expression that an outer join turns into null: one that would not be null by itself is
-    /// computed below that join, and is a column above it.
+    /// Wraps an expression from the nullable side of an outer join in a placeholder, unless it
+    /// becomes NULL by itself when its tables do.
     private Expr nullable(Expr expression, JoinTree tree) {
         long tables = visible(tree);
         boolean isNullToo =
@@ -185,7 +185,7 @@ final class QueryLevel {
         return addPlaceholder(expression, tables);
     }
 
-    /// A new column that holds the expression's value from the join of these tables on.
+    /// Returns a new column that holds the expression's value once these tables are joined.
     Expr addPlaceholder(Expr expression, long tables) {
         int entry = FIRST_PLACEHOLDER + placeholders.size();
         placeholders.add(new Placeholder(entry, expression, tables));
@@ -196,8 +196,8 @@ final class QueryLevel {
         return entry < FIRST_PLACEHOLDER ? null : placeholders.get(entry - FIRST_PLACEHOLDER);
     }
 
-    /// The expression with what its computed columns stand for: below the outer joins that could
-    /// make them null.
+    /// Replaces placeholders by their expressions. Valid only below the outer joins that could null
+    /// them.
     Expr expanded(Expr expression) {
         if (placeholders.isEmpty()) {
             return expression;
@@ -222,13 +222,13 @@ final class QueryLevel {
         merged.put(entry, new Merged(scope, tree, isNullable));
     }
 
-    /// Of the query that an entry was, if that is merged.
+    /// Returns the scope of the subquery at this entry if it was merged, else null.
     @Nullable NameScope mergedScope(int entry) {
         var source = merged.get(entry);
         return source == null ? null : source.scope();
     }
 
-    /// The tables behind an entry, as a set of bits.
+    /// Returns the tables behind an entry, as a set of bits.
     long bits(int entry) {
         var placeholder = placeholder(entry);
         if (placeholder != null) {
@@ -264,7 +264,7 @@ final class QueryLevel {
         };
     }
 
-    /// Those of the tree's tables whose columns are there above it.
+    /// Returns the tree's tables whose columns are available above it.
     private long visible(JoinTree tree) {
         return switch (tree) {
             case JoinTree.Leaf leaf -> bits(leaf.entry());
@@ -282,7 +282,7 @@ final class QueryLevel {
         };
     }
 
-    /// The tables that an expression speaks of.
+    /// Returns the tables that an expression references.
     long bits(Expr expression) {
         if (expression instanceof Expr.Var column) {
             return bits(column.entry());
@@ -292,12 +292,12 @@ final class QueryLevel {
         return bits[0];
     }
 
-    /// The entry of a single bit.
+    /// Returns the entry of a single bit.
     int entry(long bit) {
         return tables.get(Long.numberOfTrailingZeros(bit));
     }
 
-    /// The parameter by which an expression of a level further out arrives here.
+    /// Returns the parameter that carries an expression of an enclosing level into this one.
     Expr.Param parameter(QueryLevel owner, Expr expression) {
         var key = new Outer(owner, expression);
         var known = outer.get(key);
@@ -316,8 +316,8 @@ final class QueryLevel {
         return parameter;
     }
 
-    /// What the parent sets before it runs this level's plan: parameters by number, with values in
-    /// the parent's terms. Those of levels further out are set already.
+    /// Returns the parameters that the parent must set before it runs this level's plan, with their
+    /// values as the parent's expressions. Parameters of levels further out are set already.
     Map<Integer, Expr> arguments() {
         var arguments = new LinkedHashMap<Integer, Expr>();
         outer.forEach((key, parameter) -> {
@@ -328,12 +328,12 @@ final class QueryLevel {
         return arguments;
     }
 
-    /// Whether the plan gives the same whenever it runs in one execution of the statement.
+    /// Returns whether the level has no outer references.
     boolean isUncorrelated() {
         return outer.isEmpty();
     }
 
-    /// Whether an entry is a view with `security_barrier`.
+    /// Returns whether an entry is a view with `security_barrier`.
     boolean isBarrier(int entry) {
         var view =
                 member(entry).entry() instanceof RangeEntry.Subquery source && source.view() != 0

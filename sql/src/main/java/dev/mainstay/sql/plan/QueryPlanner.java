@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Plans one SELECT: FROM and WHERE first, then groups, windows, DISTINCT, ORDER BY and LIMIT, in
-/// the order in which SQL defines them.
+/// Plans one SELECT in the order that SQL defines: FROM and WHERE, groups, windows, DISTINCT, ORDER
+/// BY and LIMIT. PostgreSQL's counterpart is `grouping_planner`.
 final class QueryPlanner {
 
     private final QueryLevel level;
@@ -30,7 +30,7 @@ final class QueryPlanner {
         this.costs = level.planning.costs;
     }
 
-    /// The rows of the result, without junk columns.
+    /// Plans the query's result, without junk columns.
     PlanDraft plan() {
         new CtePlanner(level.scope).plan();
         PlanDraft step;
@@ -62,7 +62,7 @@ final class QueryPlanner {
         offset = preprocessor.optional(query.offset);
     }
 
-    /// Whether there is a row at all; what is in it does not matter.
+    /// Plans the query for EXISTS, which needs no columns.
     PlanDraft planExistence() {
         boolean dependsOnAll =
                 query.setOperation != null
@@ -99,7 +99,7 @@ final class QueryPlanner {
         return targets;
     }
 
-    /// Whether anybody looks at the column, or would notice that it is not computed.
+    /// Returns whether the column is used, or whether skipping it would change the result.
     private boolean isWanted(Query.Target target, int position) {
         if (level.wanted == null
                 || level.wanted.contains(position)
@@ -154,7 +154,7 @@ final class QueryPlanner {
                     extremes == null
                             ? grouping.plan(step, targets, having)
                             : known(targets, extremes);
-            // GROUPING() has become something else in the meantime.
+            // Grouping has rewritten the sort expressions.
             wanted = keys(query.orderBy);
         } else {
             boolean isFirst = query.hasWindows || !query.distinct.isEmpty();
@@ -169,7 +169,7 @@ final class QueryPlanner {
         return locks.plan(sorted(step, wanted), source);
     }
 
-    /// One row, whose aggregates have values of their own.
+    /// Plans a single row in which `values` replace the aggregates.
     private PlanDraft known(List<Expr> targets, Map<Expr, Expr> values) {
         targets.replaceAll(target -> known(target, values));
         grouped.replaceAll((_, target) -> known(target, values));
@@ -182,14 +182,14 @@ final class QueryPlanner {
         return value != null ? value : ExprTree.map(expression, child -> known(child, values));
     }
 
-    /// The sort keys of a clause, in the query's terms.
+    /// Returns the sort keys of a clause, without constant and repeated ones.
     List<Expr.SortKey> keys(List<Query.GroupClause> clauses) {
         var keys = new ArrayList<Expr.SortKey>(clauses.size());
         var seen = new HashSet<Expr>();
         for (var clause : clauses) {
             var key = key(clause);
             var expression = key.expression();
-            // These are the same in all rows.
+            // Constants and parameters are the same in all rows.
             boolean isKnown = expression instanceof Expr.Const || expression instanceof Expr.Param;
             if (!isKnown && seen.add(expression)) {
                 keys.add(key);
@@ -198,7 +198,7 @@ final class QueryPlanner {
         return keys;
     }
 
-    /// The same; where all keys are known one of them stays, as a column.
+    /// Like [#keys], but keeps one key as a column if all keys are constant.
     List<Expr.SortKey> anyKeys(List<Query.GroupClause> clauses) {
         var keys = keys(clauses);
         if (!keys.isEmpty() || clauses.isEmpty()) {
@@ -246,7 +246,7 @@ final class QueryPlanner {
         return keys.isEmpty() ? first(step) : without(step, keys);
     }
 
-    /// All rows are equal.
+    /// Keeps only the first row, for a DISTINCT whose keys are all constant.
     private PlanDraft first(PlanDraft step) {
         var one = new Expr.Const(Oids.INT8, -1, 1L, 0);
         var cost = costs.limited(step.plan().cost(), null, one);
@@ -289,7 +289,7 @@ final class QueryPlanner {
         return SortPlanner.sort(step, keys, top(), costs);
     }
 
-    /// How many rows of an order are enough, or null for all.
+    /// Returns how many leading rows of a sort are needed, or null for all.
     private @Nullable Expr top() {
         boolean canChange =
                 query.isWithTies

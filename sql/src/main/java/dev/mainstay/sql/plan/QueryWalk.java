@@ -6,11 +6,11 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at all of a query, the queries inside it included.
+/// Visits all of a query, its subqueries included. PostgreSQL's counterpart is `query_tree_walker`.
 final class QueryWalk {
 
-    /// Sees each expression's nodes and each range entry. `depth` counts the queries around it from
-    /// 0, the outermost one that is walked.
+    /// Receives every expression node and range entry. `depth` is 0 in the query where the walk
+    /// began, and grows with each subquery.
     interface Visitor {
 
         void expression(Expr node, int depth);

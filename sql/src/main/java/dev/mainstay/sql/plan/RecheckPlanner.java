@@ -18,11 +18,11 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the [Recheck] of a level that locks rows, from its [JoinTree].
+/// Builds the [Recheck] of a level that locks rows, from its [JoinTree].
 ///
-/// As in PostgreSQL, a join keeps the partner that it had. A LEFT JOIN whose partner no longer
-/// matches gives nulls, and does not look for another. EXISTS and IN need their first partner to
-/// match again, and NOT EXISTS, which had no partner, still holds.
+/// As in PostgreSQL's EvalPlanQual, a join keeps the row that it had matched. A LEFT JOIN whose row
+/// no longer matches produces NULLs, and does not search for another. EXISTS and IN need their
+/// first match to match again, and NOT EXISTS, which had no match, still holds.
 final class RecheckPlanner {
 
     private final QueryLevel level;
@@ -32,7 +32,7 @@ final class RecheckPlanner {
     /// By entry, a column that is null exactly when an outer join found no row of that entry.
     private final Map<Integer, Expr> witnesses = new HashMap<>();
 
-    /// Placeholders that have their value in the row at the present point of the recheck.
+    /// Placeholders whose value is in the row at the current point of the recheck.
     private final Set<Expr> ready = new HashSet<>();
 
     private RowLayout layout = RowLayout.EMPTY;
@@ -45,7 +45,7 @@ final class RecheckPlanner {
         addWitnesses(tree, false);
     }
 
-    /// The columns that the plan must give for the recheck alone.
+    /// Returns the columns that the plan must produce only for the recheck.
     Collection<Expr> witnesses() {
         return witnesses.values();
     }

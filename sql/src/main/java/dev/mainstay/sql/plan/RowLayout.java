@@ -6,7 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What stands in each column of a step's rows, in the query's own terms.
+/// The expression of the query that each column of a step's rows holds. PostgreSQL's counterpart is
+/// a plan's target list.
 final class RowLayout {
 
     static final RowLayout EMPTY = new RowLayout(List.of());
@@ -35,7 +36,7 @@ final class RowLayout {
         return columns.size();
     }
 
-    /// The place of a column that holds exactly this expression's value, or -1.
+    /// Returns the position of a column that holds exactly this expression, or -1.
     int indexOf(Expr expression) {
         if (!hasComputed && !(expression instanceof Expr.Var)) {
             return -1;

@@ -10,12 +10,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// FOR UPDATE and its like: the locks of a level, with those of the queries merged into it.
+/// Plans the locking clauses (FOR UPDATE and others) of a level and of the subqueries merged into
+/// it. PostgreSQL's counterpart is `preprocess_rowmarks`.
 final class RowLockPlanner {
 
     private final QueryLevel level;
 
-    /// By the entries of the locked tables, in the order in which their rows are locked.
+    /// The row marks by entry, in the order in which rows are locked.
     private final Map<Integer, Query.RowMark> marks = new LinkedHashMap<>();
 
     /// Call it once the level has merged its subqueries.
@@ -36,7 +37,7 @@ final class RowLockPlanner {
         }
     }
 
-    /// Whether the query has a locking clause at any depth.
+    /// Returns whether the query has a locking clause at any depth.
     static boolean hasLockingClause(Query query) {
         boolean[] isFound = {false};
         QueryWalk.all(
@@ -53,9 +54,9 @@ final class RowLockPlanner {
         return isFound[0];
     }
 
-    /// Keeps the rows of an uncorrelated subquery that locks, for a reader that reads it more than
-    /// once. A second run would skip the rows that the statement has changed since, and `LIMIT 1
-    /// FOR UPDATE` would then choose a further row.
+    /// Materializes an uncorrelated subquery that locks rows and is read more than once. A second
+    /// run would skip the rows that the statement has changed since, and `LIMIT 1 FOR UPDATE` would
+    /// then choose a further row.
     static Plan runOnce(QueryLevel subquery, Plan plan) {
         return subquery.isUncorrelated() && hasLockingClause(subquery.scope.query)
                 ? new Plan.Materialize(plan, plan.cost())

@@ -12,7 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a table's [Plan.RowRules] from the SQL in its descriptor.
+/// Builds a table's [Plan.RowRules] from the SQL in its descriptor. In PostgreSQL the executor does
+/// this, as in `ExecRelCheck`.
 public final class RowRuleReader {
 
     private RowRuleReader() {}
@@ -81,7 +82,7 @@ public final class RowRuleReader {
                                 : row(table, context.read(table, predicate, Oids.BOOL, -1)));
     }
 
-    /// An expression over the columns of entry 1 as one over the table's row.
+    /// Rewrites an expression over the columns of entry 1 to read the table's row as input 0.
     public static Expr row(Relation table, Expr expression) {
         if (!(expression instanceof Expr.Var column)) {
             return ExprTree.map(expression, child -> row(table, child));

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the [BaseTable] of an entry. Subqueries, functions and the like are planned here: they
-/// have only one way to run.
+/// Builds the [BaseTable] of a range entry. Subqueries, functions, VALUES and CTEs have only one
+/// path and are planned here, as in PostgreSQL's `allpaths.c`.
 final class ScanPlanner {
 
     private final QueryLevel level;
@@ -24,12 +24,12 @@ final class ScanPlanner {
         this.level = level;
     }
 
-    /// What an entry asks of the others, as LATERAL allows.
+    /// Returns the columns of other entries that this entry references laterally.
     List<Expr> lateralReferences(int entry) {
         var member = level.member(entry);
         var asked = new ArrayList<Expr>();
         switch (member.entry()) {
-            // Also one that is not LATERAL itself: it may come from one that was, and is merged.
+            // Also a subquery without LATERAL: it may lie inside a merged one that had it.
             case RangeEntry.Subquery source ->
                     QueryWalk.all(
                             source.query(),
@@ -51,7 +51,7 @@ final class ScanPlanner {
         return columns;
     }
 
-    /// @param depth of the query in which the node stands, below one that stands in `scope`
+    /// @param depth the depth of the node's query, where 0 is a direct subquery of `scope`
     private void collectReference(Expr node, NameScope scope, int depth, List<Expr> asked) {
         if (node instanceof Expr.Var column && column.levelsUp() > depth) {
             var owner = scope.up(column.levelsUp() - depth - 1);
@@ -70,7 +70,7 @@ final class ScanPlanner {
         }
     }
 
-    /// @param columns that anybody asks for
+    /// @param columns the entry's columns that the query needs
     BaseTable table(int entry, List<Expr> columns, List<Clause> filters) {
         if (level.member(entry).entry() instanceof RangeEntry.Table source) {
             var relation = level.planning.relation(source.relation());
@@ -104,7 +104,8 @@ final class ScanPlanner {
                 inner.wanted = positions(columns);
                 if (source.isLateral()
                         && TableReferences.of(source.query(), scope(entry)).isVolatile()) {
-                    // It runs anew for each row outside, though only an unread column names that.
+                    // A volatile subquery runs again for each outer row, even if only an unused
+                    // column references that row.
                     lateralReferences(entry).forEach(column -> inner.parameter(level, column));
                 }
                 yield subquery(inner, parameters);
@@ -139,7 +140,8 @@ final class ScanPlanner {
         };
     }
 
-    /// All columns of the entry; those in use as the query has them.
+    /// Returns the layout of all the entry's columns, with the query's own expressions for those in
+    /// use.
     private RowLayout layout(int entry, List<Expr> columns) {
         var source = level.member(entry).entry();
         Map<Integer, Expr> known = new HashMap<>();
@@ -167,7 +169,7 @@ final class ScanPlanner {
         return level.member(entry).scope();
     }
 
-    /// Null if whole rows are asked for.
+    /// Returns the positions of the columns, or null if the whole row is needed.
     private static @Nullable Set<Integer> positions(List<Expr> columns) {
         var places = new HashSet<Integer>();
         for (var column : columns) {
@@ -188,7 +190,7 @@ final class ScanPlanner {
         return level.entries() > 1 ? RowLockPlanner.runOnce(inner, plan) : plan;
     }
 
-    /// The expressions with parameters for other entries' columns, which LATERAL may name.
+    /// Preprocesses expressions, and replaces their lateral references by parameters.
     private List<Expr> parameterize(
             int entry, List<Expr> expressions, List<Plan.Assign> parameters) {
         var preprocessor = new ExpressionPreprocessor(level, level.member(entry).scope());

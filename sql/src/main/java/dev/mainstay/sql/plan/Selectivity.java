@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which part of the rows a condition keeps, from 0 to 1. Where nothing is known: PostgreSQL's
-/// guesses.
+/// Estimates the fraction of rows that conditions keep, like PostgreSQL's `clausesel.c` and with
+/// its defaults.
 final class Selectivity {
 
     static final double DEFAULT_EQUAL = 0.005;
@@ -51,7 +51,7 @@ final class Selectivity {
         return part;
     }
 
-    /// What a condition such as `a < 5` bounds, and from which side.
+    /// The operand that a condition such as `a < 5` bounds, and from which side.
     private record Bound(Expr operand, boolean isUpper) {
         Bound opposite() {
             return new Bound(operand, !isUpper);

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns EXISTS, NOT EXISTS and IN with a subquery into joins where a condition holds them at its
-/// top. NOT IN is none: it is not true once the subquery gives a null.
+/// Turns top-level EXISTS, NOT EXISTS and IN conditions into semi-joins and anti-joins, like
+/// PostgreSQL's `pull_up_sublinks`. NOT IN is no anti-join: it is not true once the subquery
+/// returns a NULL.
 final class SemiJoinConversion {
 
     private final QueryLevel level;
@@ -20,7 +21,7 @@ final class SemiJoinConversion {
         this.builder = builder;
     }
 
-    /// The tree with the condition on it, as joins as far as possible.
+    /// Applies the condition to the tree, as joins where possible.
     JoinTree attach(JoinTree tree, NameScope scope, Expr condition, boolean isNullable) {
         var rest = new ArrayList<JoinTree.Condition>();
         var joined = tree;
@@ -35,7 +36,8 @@ final class SemiJoinConversion {
         return rest.isEmpty() ? joined : new JoinTree.Inner(List.of(joined), rest);
     }
 
-    /// Behind a part that is false ahead, no other is looked at: none of them can fail.
+    /// Reduces the conjuncts to FALSE if one is constantly false, so that the others cannot raise
+    /// errors.
     private List<Expr> decisive(List<Expr> parts) {
         if (parts.size() > 1) {
             for (var part : parts) {
@@ -77,7 +79,7 @@ final class SemiJoinConversion {
         if (where == null || query.from.isEmpty() || !isOnlyWhere(query)) {
             return null;
         }
-        // The condition may speak of the rows outside, the subquery's FROM may not.
+        // The subquery's WHERE may reference the outer rows, but its FROM may not.
         var condition = new Query();
         condition.where = where;
         var seen = TableReferences.of(condition, scope);
@@ -104,8 +106,8 @@ final class SemiJoinConversion {
         return new JoinTree.Outer(kind, left, right, conditions, false);
     }
 
-    /// Whether the number of rows before WHERE says all: DISTINCT, ORDER BY and the columns do not
-    /// matter then.
+    /// Returns whether FROM and WHERE alone decide if the query has a row. DISTINCT, ORDER BY and
+    /// the select list do not matter.
     private static boolean isOnlyWhere(Query query) {
         return query.command == Query.Command.SELECT
                 && query.setOperation == null
@@ -152,7 +154,7 @@ final class SemiJoinConversion {
         return new RangeEntry.Subquery(query, 0, false, "ANY_subquery", columns, types, typmods);
     }
 
-    /// The comparison with the subquery's columns as columns.
+    /// Rewrites the comparison of IN to read the subquery's columns from range entry `entry`.
     private static Expr compared(Expr test, int entry) {
         return test instanceof Expr.Param p && p.isExecution() && p.number() < 0
                 ? new Expr.Var(entry, -p.number(), p.type(), p.typmod(), 0, 0)

@@ -8,13 +8,13 @@ import dev.mainstay.sql.query.SetOperator;
 import java.util.ArrayList;
 import java.util.List;
 
-/// UNION, INTERSECT and EXCEPT.
+/// Plans UNION, INTERSECT and EXCEPT. PostgreSQL's counterpart is `prepunion.c`.
 final class SetOperationPlanner {
 
     private final QueryLevel level;
     private final Costs costs;
 
-    /// Conditions that each operand shall ask.
+    /// Conditions that are pushed down into each operand.
     private List<PushedCondition> pushed = List.of();
 
     SetOperationPlanner(QueryLevel level) {
@@ -22,7 +22,7 @@ final class SetOperationPlanner {
         this.costs = level.planning.costs;
     }
 
-    /// @param targets what the columns of the result are called above
+    /// @param targets the expressions by which later steps refer to the result's columns
     PlanDraft plan(Query.SetOperation operation, List<Expr> targets, Query query) {
         if (query.limit == null && query.offset == null && isUnion(operation)) {
             pushed = level.pushed;
@@ -31,7 +31,7 @@ final class SetOperationPlanner {
         return new PlanDraft(plan(operation), new RowLayout(targets), List.of());
     }
 
-    /// Only unions let conditions through to all of their operands.
+    /// Returns whether the tree has only UNIONs. Conditions are pushed into no other operation.
     private static boolean isUnion(Query.SetOperation operation) {
         return !(operation instanceof Query.SetOperation.Node node)
                 || (node.kind() == SetOperator.UNION
@@ -39,7 +39,7 @@ final class SetOperationPlanner {
                         && isUnion(node.right()));
     }
 
-    /// An operand with the column types of the operation that takes it.
+    /// Plans an operand, and converts its columns to the types of the operation above.
     Plan plan(Query.SetOperation operand, Query.SetOperation.Node above) {
         var types =
                 switch (operand) {
@@ -117,7 +117,7 @@ final class SetOperationPlanner {
                 costs.grouped(append.cost(), keys.size(), 0, false));
     }
 
-    /// Unions in unions of the same kind are one; in a UNION without ALL also those with it.
+    /// Flattens nested UNIONs into one list of inputs. A UNION ALL absorbs only other UNION ALLs.
     private void collect(Query.SetOperation part, Query.SetOperation.Node top, List<Plan> inputs) {
         if (part instanceof Query.SetOperation.Node node
                 && node.kind() == SetOperator.UNION

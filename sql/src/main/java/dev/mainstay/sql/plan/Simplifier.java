@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Computes ahead what does not depend on any row. Looks at one node, whose children have been
-/// simplified before.
+/// Folds constants in one expression node whose children are already simplified. PostgreSQL's
+/// counterpart is `eval_const_expressions`.
 final class Simplifier {
 
     static final Expr.Const TRUE = new Expr.Const(Oids.BOOL, -1, true, 0);
@@ -137,7 +137,7 @@ final class Simplifier {
         };
     }
 
-    /// The AND of these, flat; true for none.
+    /// Returns the flattened AND of the conditions; true if there are none.
     static Expr conjunction(List<Expr> conditions) {
         return connected(Expr.BoolKind.AND, conditions);
     }
@@ -173,7 +173,7 @@ final class Simplifier {
         };
     }
 
-    /// NOT, moved inwards where that says the same.
+    /// Returns the negation, with NOT pushed inwards where possible.
     static Expr negated(Expr condition) {
         return switch (condition) {
             case Expr.Const known ->
@@ -204,7 +204,7 @@ final class Simplifier {
         return negator == null ? new Expr.Bool(Expr.BoolKind.NOT, List.of(condition), 0) : negator;
     }
 
-    /// The parts of an AND; none for a missing condition or `true`.
+    /// Returns the arguments of an AND; none for a missing condition or `true`.
     static List<Expr> conjuncts(@Nullable Expr condition) {
         if (condition == null || TRUE.equals(condition)) {
             return List.of();

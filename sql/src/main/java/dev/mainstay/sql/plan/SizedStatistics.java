@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Statistics that know from a table's size how many rows it has about, where ANALYZE never ran or
-/// the table has grown a lot since.
+/// Estimates a table's rows from its size on disk, if ANALYZE never ran or the table has grown a
+/// lot since. PostgreSQL's counterpart is `estimate_rel_size`.
 public final class SizedStatistics implements Statistics {
 
-    /// What a row takes beside its values.
+    /// The overhead of a stored row.
     private static final int ROW_BYTES = 40;
 
-    /// Estimates by size are that much off at times.
+    /// An estimate by size may be off by this factor.
     private static final double ERROR_FACTOR = 3;
 
     private final Statistics analyzed;
     private final CatalogView catalog;
     private final ToLongFunction<Relation> bytes;
 
-    /// @param bytes that a table takes on disk
+    /// @param bytes returns a table's size on disk
     public SizedStatistics(
             Statistics analyzed, CatalogView catalog, ToLongFunction<Relation> bytes) {
         this.analyzed = analyzed;

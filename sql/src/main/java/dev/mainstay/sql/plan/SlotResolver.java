@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces columns of the query by places in the rows at hand. What was computed below is taken
-/// from there, not computed again.
+/// Replaces the query's columns by slots of the input rows, and reuses expressions that a lower
+/// step has computed. PostgreSQL's counterpart is `setrefs.c`.
 final class SlotResolver implements UnaryOperator<Expr> {
 
     private final RowLayout left;
     private final @Nullable RowLayout right;
     private final @Nullable UnaryOperator<Expr> missing;
 
-    /// @param missing what stands for a column that is in neither row; null if there is no such
+    /// @param missing resolves a column that is in neither row; null if that cannot happen
     SlotResolver(RowLayout left, @Nullable RowLayout right, @Nullable UnaryOperator<Expr> missing) {
         this.left = left;
         this.right = right;

@@ -5,7 +5,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 
-/// Compares the order that rows come in with the one that is asked for.
+/// Compares the sort order of a path with the required one. PostgreSQL's counterpart is
+/// `pathkeys.c`.
 final class SortOrders {
 
     private SortOrders() {}
@@ -24,7 +25,7 @@ final class SortOrders {
                 key.areNullsFirst());
     }
 
-    /// Without the keys that are the same in all rows.
+    /// Converts sort keys, and drops those that are constant or repeated.
     static List<Path.Order> of(JoinGraph graph, List<Expr.SortKey> keys) {
         var order = new ArrayList<Path.Order>(keys.size());
         var seen = new HashSet<Expr>();
@@ -57,7 +58,7 @@ final class SortOrders {
         return order.size() >= wanted.size() && order.subList(0, wanted.size()).equals(wanted);
     }
 
-    /// Whether rows in this order spare the sort.
+    /// Returns whether this order saves a sort.
     static boolean isUseful(List<Path.Order> order, List<Path.Order> wanted) {
         return !wanted.isEmpty() && satisfies(order, wanted);
     }

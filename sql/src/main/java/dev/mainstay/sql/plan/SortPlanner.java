@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Brings rows into an order.
+/// Adds a sort step where rows are not in the required order. PostgreSQL's counterpart is
+/// `create_sort_path`.
 final class SortPlanner {
 
-    /// More rows than anybody has, and so small that two of them can be added.
+    /// A cap on row counts that no table reaches, and that can be doubled without overflow.
     private static final Expr.Const MANY = new Expr.Const(Oids.INT8, -1, Long.MAX_VALUE / 2, 0);
 
     private static final Expr.Const NONE = new Expr.Const(Oids.INT8, -1, 0L, 0);
@@ -21,7 +22,7 @@ final class SortPlanner {
 
     private SortPlanner() {}
 
-    /// @param top how many of the first rows are enough, or null for all
+    /// @param top how many leading rows are needed, or null for all
     static PlanDraft sort(
             PlanDraft step, List<Expr.SortKey> keys, @Nullable Expr top, Costs costs) {
         if (keys.isEmpty() || step.isOrderedBy(keys)) {
@@ -43,7 +44,8 @@ final class SortPlanner {
         return ExprTree.keys(keys, step.resolver());
     }
 
-    /// `LIMIT` and `OFFSET` together; never overflows, and null like the limit if that is.
+    /// Returns an expression for `LIMIT` plus `OFFSET` that never overflows. For a NULL limit it
+    /// does not limit either.
     static Expr sum(Expr limit, @Nullable Expr offset) {
         if (offset == null) {
             return limit;

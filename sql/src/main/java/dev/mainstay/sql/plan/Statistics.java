@@ -3,17 +3,16 @@ package dev.mainstay.sql.plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What is known of the tables' contents, by ANALYZE or otherwise. Wrong numbers make slow plans,
-/// never wrong answers.
+/// What is known of the tables' contents, from ANALYZE or otherwise. Wrong numbers cause slow
+/// plans, never wrong results.
 public interface Statistics {
 
     Statistics NONE = _ -> null;
 
-    /// Null if nothing is known.
+    /// Returns a table's statistics, or null if nothing is known.
     @Nullable Table table(int relation);
 
-    /// @param rows how many there are
-    /// @param columns by attribute number − 1; null where nothing is known
+    /// @param columns indexed by attribute number − 1; null where nothing is known
     record Table(double rows, List<@Nullable Column> columns) {
 
         public @Nullable Column column(int attribute) {
@@ -21,14 +20,14 @@ public interface Statistics {
         }
     }
 
-    /// As `pg_statistic` has it.
+    /// The statistics of a column, as in `pg_statistic`.
     ///
-    /// @param nullFraction of the rows that have NULL
-    /// @param width average, in bytes
-    /// @param distinct the number of values; negative: divided by the number of rows; 0 unknown
+    /// @param width the average size in bytes
+    /// @param distinct the number of distinct values; if negative, as a fraction of the rows; 0 if
+    ///   unknown
     /// @param common the most common values, with their `frequencies` among all rows
-    /// @param histogram bounds of ranges with equally many of the other values, in their order
-    /// @param correlation of the values' order with the rows' order, from -1 to 1
+    /// @param histogram ascending bounds that divide the other values into equally large buckets
+    /// @param correlation between the values' order and the rows' order, from -1 to 1
     record Column(
             double nullFraction,
             int width,

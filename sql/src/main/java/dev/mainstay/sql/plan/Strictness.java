@@ -6,8 +6,9 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.PgArray;
 import java.util.List;
 
-/// Which tables a condition needs: it cannot be true, or an expression cannot have a value, where
-/// an outer join has put nulls in the place of one of their rows.
+/// Finds the tables for which an expression is strict: if an outer join nulls such a table's row,
+/// the expression is NULL or the condition is not true. PostgreSQL's counterpart is
+/// `find_nonnullable_rels`.
 final class Strictness {
 
     private final QueryLevel level;
@@ -16,7 +17,7 @@ final class Strictness {
         this.level = level;
     }
 
-    /// Tables without which one of these conditions is not true.
+    /// Returns the tables whose nulled rows fail at least one of these conditions.
     long nonNullableTables(List<Expr> conditions) {
         long tables = 0;
         for (var condition : conditions) {
@@ -50,7 +51,7 @@ final class Strictness {
         };
     }
 
-    /// Tables without which the expression is null.
+    /// Returns the tables whose nulled rows make the expression NULL.
     long strictTables(Expr expression) {
         return switch (expression) {
             case Expr.Var column -> column(column);
@@ -76,7 +77,8 @@ final class Strictness {
         };
     }
 
-    /// A computed column is null if its whole subquery is; what is null inside need not matter.
+    /// A placeholder is NULL if its whole subquery is nulled, but not necessarily if one of its
+    /// tables is.
     private long column(Expr.Var column) {
         long tables = level.bits(column.entry());
         var computed = level.placeholder(column.entry());
@@ -93,7 +95,8 @@ final class Strictness {
         return tables;
     }
 
-    /// `x = ANY ('{}')` is false also for a null.
+    /// Returns whether the array is known to have elements, since `NULL = ANY ('{}')` is false and
+    /// not NULL.
     private static boolean isFilled(Expr array) {
         return switch (array) {
             case Expr.Const known ->

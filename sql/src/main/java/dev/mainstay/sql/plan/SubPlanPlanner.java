@@ -6,8 +6,8 @@ import dev.mainstay.sql.query.OperatorForm;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Plans subqueries inside expressions: each runs whenever its value is asked for, unless the
-/// values handed to it are those of the last time.
+/// Plans subqueries inside expressions, like PostgreSQL's `make_subplan`. Such a subquery runs
+/// whenever its value is needed, unless its parameters are unchanged since the last run.
 final class SubPlanPlanner {
 
     private final QueryLevel level;
@@ -46,7 +46,8 @@ final class SubPlanPlanner {
                 link.typmod());
     }
 
-    /// Only equality, of the subquery's columns with values that do not depend on them.
+    /// Returns whether the test only equates the subquery's columns with values that do not depend
+    /// on them.
     private static boolean canHash(@Nullable Expr test) {
         for (var part : Simplifier.conjuncts(test)) {
             if (!(part instanceof Expr.OperatorCall call)

@@ -6,12 +6,14 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.OperatorForm;
 import org.jspecify.annotations.Nullable;
 
-/// Values that a condition pins a column of a computed relation to.
+/// Finds conditions that fix a column of a computed relation to one value, so that the scan
+/// computes fewer rows. PostgreSQL uses the catalogs' indexes instead.
 final class SystemScanKeys {
 
     private SystemScanKeys() {}
 
-    /// Null if the condition is no equality with a value that is known before.
+    /// Returns the column and its value, or null unless the condition is an equality with a value
+    /// that is known before the scan.
     static Plan.@Nullable Pin pin(BaseTable table, Relation relation, Clause clause) {
         if (!(clause.expression instanceof Expr.OperatorCall call)
                 || call.kind() != OperatorForm.PLAIN

@@ -6,8 +6,8 @@ import dev.mainstay.sql.type.Oids;
 import java.util.Map;
 import java.util.Set;
 
-/// What is known beforehand of the relations of `pg_catalog`: they are computed, and cheap only
-/// where a key says which rows are wanted.
+/// Built-in estimates for the relations of `pg_catalog`. They are computed, and cheap only if a key
+/// selects the rows.
 final class SystemTableEstimates {
 
     private static final Map<String, Integer> ROWS =
@@ -30,7 +30,7 @@ final class SystemTableEstimates {
                     Map.entry("pg_database", 3),
                     Map.entry("pg_language", 4));
 
-    /// How many more there are for each relation that users have made.
+    /// The additional rows for each user-defined relation.
     private static final Map<String, Integer> ROWS_PER_RELATION =
             Map.of(
                     "pg_class", 3,
@@ -68,7 +68,8 @@ final class SystemTableEstimates {
                 + (double) relations * ROWS_PER_RELATION.getOrDefault(relation.name(), 0);
     }
 
-    /// Whether the rows of one value of this column are found without computing the others.
+    /// Returns whether the rows with one value in this column can be found without computing the
+    /// others.
     static boolean isPinnable(Relation relation, int attribute) {
         if (attribute <= 0) {
             return false;

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the ways to read one table: as a whole, by its indexes, and by its indexes once for each
-/// row of other tables.
+/// Creates the paths for one table: a sequential scan, index scans, and index scans parameterized
+/// by other tables. PostgreSQL's counterparts are `set_rel_pathlist` and `indxpath.c`.
 final class TablePaths {
 
-    /// What it costs to find a place in an index, and to fetch one row by its key.
+    /// The cost of seeking in an index, and below of fetching one row by its key.
     private static final double SEEK = 0.1;
 
     private static final double FETCH = 0.1;
 
-    /// More ways to hand values down are not tried.
+    /// The limit for combining parameterizations.
     private static final int MOST_COMBINATIONS = 12;
 
     /// Up to so many branches of an OR exclude each other by conditions, whose size is quadratic.
@@ -75,7 +75,7 @@ final class TablePaths {
         PathPruning.prune(table.paths);
     }
 
-    /// A subquery, function or the like.
+    /// Adds the only path of a subquery, function, VALUES list or CTE.
     private void addSubPlanPath(BaseTable table, List<Expr> filters) {
         var step = java.util.Objects.requireNonNull(table.subPlan);
         var input = step.plan().cost();
@@ -134,7 +134,7 @@ final class TablePaths {
         }
     }
 
-    /// `a = 1 OR b = 2` by two index scans.
+    /// Adds paths that read `a = 1 OR b = 2` by one index scan for each branch.
     private void addOrPaths(BaseTable table, List<IndexExpressions> keys) {
         int tried = 0;
         for (var filter : table.filters) {
@@ -153,7 +153,7 @@ final class TablePaths {
         }
     }
 
-    /// A later branch leaves out the rows of the earlier ones.
+    /// Adds a path in which each branch excludes the rows of the earlier branches.
     private void exclusive(
             BaseTable table,
             List<Expr> branches,
@@ -174,8 +174,9 @@ final class TablePaths {
         table.paths.add(new Path.IndexOr(table, parts, false, List.of(), sum(parts)));
     }
 
-    /// Each branch gives all of its rows with their keys, by which duplicates are removed. Other
-    /// conditions are checked once, after that, unless they are small enough to be repeated.
+    /// Adds a path in which each branch produces all its rows, and duplicates are removed by row
+    /// key. Other conditions are checked once, after that, unless they are small enough to be
+    /// repeated.
     private void overlapping(
             BaseTable table,
             List<Expr> branches,
@@ -203,7 +204,7 @@ final class TablePaths {
         table.paths.add(new Path.IndexOr(table, parts, true, rest, cost));
     }
 
-    /// Whether it only compares columns, constants and parameters.
+    /// Returns whether the condition only compares columns, constants and parameters.
     private static boolean isSmall(Clause clause) {
         return clause.expression instanceof Expr.OperatorCall call
                 && !VolatilityCheck.isVolatile(call)
@@ -236,7 +237,7 @@ final class TablePaths {
         return new Plan.Cost(first.startup(), total, rows, first.width());
     }
 
-    /// The cheapest way by an index, or null if none bounds the branch.
+    /// Returns the cheapest index path for a branch, or null if the branch bounds no index.
     private @Nullable Path branch(
             BaseTable table,
             List<Expr> columns,
@@ -265,7 +266,7 @@ final class TablePaths {
         return best;
     }
 
-    /// @param joinClauses conditions that hold because other tables' rows are at hand
+    /// @param joinClauses join conditions that the scan enforces through its parameters
     private Path indexPath(
             BaseTable table,
             IndexUse use,
@@ -305,7 +306,7 @@ final class TablePaths {
                 order);
     }
 
-    /// Conditions that compare this table with others, and can be asked while it is read.
+    /// Returns the join conditions that a parameterized scan of this table could evaluate.
     private List<Clause> movableClauses(BaseTable table) {
         var found = new ArrayList<Clause>();
         for (var clause : graph.joinClauses()) {
@@ -333,7 +334,7 @@ final class TablePaths {
         return found;
     }
 
-    /// Sets of other tables whose rows would be of use.
+    /// Returns the sets of other tables that are worth trying as parameterizations.
     private static Set<Long> combinations(List<Clause> joinClauses, long own) {
         var sets = new LinkedHashSet<Long>();
         for (var clause : joinClauses) {
@@ -367,7 +368,8 @@ final class TablePaths {
         }
     }
 
-    /// One condition of each class is enough.
+    /// Returns the join conditions that this parameterization can use, at most one for each
+    /// equivalence class.
     private static List<Clause> usableClauses(
             BaseTable table, List<Clause> joinClauses, long requiredOuter) {
         var given = new ArrayList<Clause>();
@@ -382,7 +384,7 @@ final class TablePaths {
         return given;
     }
 
-    /// A relation of the system catalog: cheap where a key is given.
+    /// Adds the paths of a computed relation, which is cheap if a key is given.
     private void computed(BaseTable table, Relation relation) {
         table.paths.add(pinned(table, relation, List.of(), 0));
         var joinClauses = movableClauses(table);

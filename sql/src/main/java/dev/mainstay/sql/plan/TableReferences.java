@@ -6,7 +6,8 @@ import dev.mainstay.sql.query.RangeEntry;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Which entries of a level's range table something speaks of that is not prepared yet.
+/// Finds the tables of a level that a query or expression references, before it is preprocessed.
+/// PostgreSQL's counterpart is `pull_varnos`.
 final class TableReferences {
 
     private final QueryLevel level;
@@ -18,7 +19,7 @@ final class TableReferences {
         this.level = level;
     }
 
-    /// @param scope in which the query stands
+    /// @param scope the scope of the enclosing query
     static TableReferences of(Query query, NameScope scope) {
         var references = new TableReferences(scope.level);
         QueryWalk.all(query, (node, depth) -> references.add(node, scope, depth + 1));
@@ -41,7 +42,8 @@ final class TableReferences {
         }
     }
 
-    /// The columns of a merged query may be those of tables beside it, by LATERAL.
+    /// Adds an entry, and follows the columns of a merged subquery, which may be lateral
+    /// references.
     private void add(int entry) {
         if (!seen.add(entry)) {
             return;
@@ -60,7 +62,7 @@ final class TableReferences {
         QueryWalk.expression(expression, (node, depth) -> add(node, scope, depth));
     }
 
-    /// As [QueryLevel#bits].
+    /// Returns the tables as a set of bits, like [QueryLevel#bits].
     long entries() {
         return entries;
     }

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// A fair sample of a table's rows, from which ANALYZE makes statistics. Takes any number of rows
-/// and keeps some of them, each with the same chance.
+/// A uniform reservoir sample of a table's rows, from which ANALYZE computes statistics.
+/// PostgreSQL's counterpart is `acquire_sample_rows`.
 public final class TableSample {
 
-    /// As PostgreSQL's for `default_statistics_target` 100.
+    /// PostgreSQL's sample size for `default_statistics_target` 100.
     private static final int SIZE = 30_000;
 
     private final List<PgType> types;
@@ -20,11 +20,11 @@ public final class TableSample {
     private final SplittableRandom random = new SplittableRandom(1);
     private long rows;
 
-    /// @param position of the row in the table's order
+    /// @param position the row's position in the table
     record Sampled(long position, @Nullable Object[] row) {}
 
-    /// @param types of the rows' columns
-    /// @param attributes their numbers in the table
+    /// @param types the types of the sampled columns
+    /// @param attributes their attribute numbers
     public TableSample(List<PgType> types, int[] attributes) {
         this.types = types;
         this.attributes = attributes.clone();

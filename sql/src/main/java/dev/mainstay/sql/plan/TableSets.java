@@ -1,6 +1,6 @@
 package dev.mainstay.sql.plan;
 
-/// Sets of a level's tables, one bit each.
+/// Operations on sets of a level's tables, one bit each. PostgreSQL's `Relids`.
 final class TableSets {
 
     static final int TABLES_MAX = 63;

@@ -6,7 +6,8 @@ import dev.mainstay.sql.query.OperatorForm;
 import dev.mainstay.sql.type.Oids;
 import java.util.List;
 
-/// Whether a table has at most one row for given values of some columns.
+/// Proves that a table has at most one row for given values of some columns. PostgreSQL's
+/// counterpart is `relation_has_unique_index_for`.
 final class Uniqueness {
 
     private Uniqueness() {}
@@ -59,7 +60,7 @@ final class Uniqueness {
         if (expression instanceof Expr.Relabel label
                 && label.type() == Oids.BPCHAR
                 && label.argument().type() != Oids.BPCHAR) {
-            // Texts that differ in blanks at their end become equal.
+            // This cast makes texts equal that differ in trailing blanks.
             return false;
         }
         return expression instanceof Expr.Relabel label

@@ -5,7 +5,8 @@ import dev.mainstay.sql.kind.Volatility;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 
-/// Whether an expression may give another value each time within one statement.
+/// Finds expressions whose value may change within one statement. PostgreSQL's counterpart is
+/// `contain_volatile_functions`.
 final class VolatilityCheck {
 
     private VolatilityCheck() {}
@@ -14,7 +15,7 @@ final class VolatilityCheck {
         return ExprTree.contains(expression, VolatilityCheck::isVolatileItself);
     }
 
-    /// Of the node alone, without what is below it.
+    /// Tests the node alone, without its children.
     static boolean isVolatileItself(Expr expression) {
         return switch (expression) {
             case Expr.FunctionCall e -> e.isVolatile();

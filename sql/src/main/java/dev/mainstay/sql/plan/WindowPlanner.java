@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Window functions: one step for each window, with a sort below it where the rows do not come in
-/// its order already.
+/// Plans window functions: one step for each window, with a sort below it where needed.
+/// PostgreSQL's counterpart is `create_window_paths`.
 final class WindowPlanner {
 
     private final QueryLevel level;
@@ -53,7 +53,8 @@ final class WindowPlanner {
         }
     }
 
-    /// Longer orders first: a window whose order begins another's needs no sort then.
+    /// Puts longer sort orders first, so that a window whose order is a prefix of another's needs
+    /// no sort.
     private static int compare(Query.Window a, Query.Window b) {
         var left = order(a);
         var right = order(b);
@@ -97,7 +98,8 @@ final class WindowPlanner {
         return new PlanDraft(plan, step.layout().with(calls), step.order());
     }
 
-    /// Distances are measured from a key, so there must be one.
+    /// Returns the window's sort keys. A RANGE frame with an offset keeps a key even if it is
+    /// constant.
     private List<Expr.SortKey> frameOrder(Query.Window window) {
         boolean hasDistance = window.startOffset() != null || window.endOffset() != null;
         return window.mode() == FrameMode.RANGE && hasDistance

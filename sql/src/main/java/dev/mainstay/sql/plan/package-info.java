@@ -1,20 +1,38 @@
-/// How a statement is carried out: trees of [Plan], made from a [dev.mainstay.sql.query.Query] by
-/// the [Planner]. It reads the catalog and statistics, never rows.
+/// The planner: [Planner] turns a [dev.mainstay.sql.query.Query] into a tree of `Plan` steps. It
+/// reads the catalog and statistics, never rows.
 ///
-/// The way of a SELECT, after PostgreSQL's planner:
+/// A SELECT takes these stages, which follow PostgreSQL's planner:
 ///
-/// 1. [FastPath] takes statements about one row, named by its primary key.
-/// 2. [JoinTreeBuilder] makes FROM and WHERE a [JoinTree]: views and simple subqueries are merged
-///    into the [QueryLevel], EXISTS and IN become joins ([SemiJoinConversion]).
-///    [ExpressionPreprocessor] brings expressions into the level's terms.
-/// 3. [OuterJoinReduction] and [JoinRemoval] simplify the tree; [JoinGraph] takes it apart: tables,
-///    conditions, classes of equal expressions, outer joins that limit the order.
-/// 4. [TablePaths] finds the ways to read each table, [JoinSearch] the cheapest order and kind of
-///    joins; [PathBuilder] makes the plan of it.
-/// 5. [QueryPlanner] puts on top what SQL does later: groups, windows, DISTINCT, order and limit.
+/// 1. [FastPath] plans statements about one row, named by its primary key.
+/// 2. [JoinTreeBuilder] turns FROM and WHERE into a [JoinTree]. Views and simple subqueries are
+///    merged into the [QueryLevel], and EXISTS and IN become joins ([SemiJoinConversion]).
+///    [ExpressionPreprocessor] rewrites the expressions for the level.
+/// 3. [OuterJoinReduction] and [JoinRemoval] simplify the tree. [JoinGraph] takes it apart into
+///    tables, conditions, equivalence classes and outer joins.
+/// 4. [TablePaths] creates the paths for each table, [JoinSearch] chooses the order and kind of
+///    joins, and [PathBuilder] turns the cheapest path into a plan.
+/// 5. [QueryPlanner] adds groups, windows, DISTINCT, ORDER BY and LIMIT.
 ///
-/// A [RowLayout] says what each column of a step's rows is, so that a [SlotResolver] can replace
-/// columns of the query by places.
+/// A [RowLayout] records what each column of a step's rows holds, so that a [SlotResolver] can
+/// replace the query's columns by slots. Sets of tables are bits in a `long` ([TableSets]).
+///
+/// The other files:
+///
+/// - State: [PlanContext], [PlannerState], [NameScope], [PlanDraft].
+/// - Expressions: [Simplifier], [OrFactoring], [CanonicalExpressions], [ImplicitConversion],
+///   [VolatilityCheck], [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk],
+///   [TableReferences].
+/// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],
+///   [PushedCondition], [LateralChecks], [Expansion].
+/// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],
+///   [IndexUse], [IndexBoundValues], [LikePrefix], [SystemScanKeys].
+/// - Joins: [Clause], [EquivalenceClass], [EquivalenceClasses], [OuterJoin], [JoinRules],
+///   [JoinRelation], [JoinPaths], [Path], [PathPruning], [SortOrders], [Uniqueness].
+/// - Above the joins: [GroupingPlanner], [MinMaxByIndex], [WindowPlanner], [SortPlanner].
+/// - Writes and locks: [ModifyPlanner], [ArbiterIndexes], [RowRuleReader], [RowLockPlanner],
+///   [RecheckPlanner].
+/// - Estimates: [Costs], [Selectivity], [ColumnEstimates], [SystemTableEstimates], [Statistics],
+///   [CatalogStatistics], [SizedStatistics]; for ANALYZE [TableSample] and [ColumnSample].
 @NullMarked
 package dev.mainstay.sql.plan;
 

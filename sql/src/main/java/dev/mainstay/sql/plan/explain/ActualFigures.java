@@ -4,17 +4,18 @@ import dev.mainstay.sql.plan.tree.Plan;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a step really did. Times are in milliseconds, like `rows` those of one loop on average.
+/// What EXPLAIN ANALYZE measured for one step; PostgreSQL's `Instrumentation`. Times are in
+/// milliseconds. Times and `rows` are averages per loop.
 ///
-/// @param notes further lines by their labels, as `Rows Removed by Filter`
+/// @param notes further lines by their labels, such as `Rows Removed by Filter`
 public record ActualFigures(
         double startup, double total, double rows, long loops, Map<String, String> notes) {
 
-    /// Where measurements come from.
+    /// Supplies the measurements of each step.
     @FunctionalInterface
     public interface Source {
 
-        /// Null for a step that never ran.
+        /// Returns the step's measurements, or null if it never ran.
         @Nullable ActualFigures of(Plan plan);
     }
 }

@@ -5,18 +5,18 @@ import dev.mainstay.sql.plan.tree.Plan;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The answer of EXPLAIN.
+/// Formats the output of EXPLAIN. PostgreSQL's counterpart is `explain.c`.
 public final class Explain {
 
     private Explain() {}
 
-    /// @param planning,execution in milliseconds, or below 0 where nobody measured
+    /// @param planning,execution in milliseconds, or negative if not measured
     public record Times(double planning, double execution) {
 
         public static final Times NONE = new Times(-1, -1);
     }
 
-    /// One row a line; JSON is a single row.
+    /// Returns the result rows: one for each line of text, or a single row of JSON.
     ///
     /// @param measured null unless the statement was run
     public static List<String> lines(

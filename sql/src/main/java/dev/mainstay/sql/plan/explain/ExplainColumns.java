@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What the columns of a step are called: a plan has only places, names come from the scans.
+/// Names the columns of a step. A plan has only slots, so each name is traced back to a scan.
 final class ExplainColumns {
 
     private final CatalogView catalog;
@@ -18,7 +18,7 @@ final class ExplainColumns {
     private final boolean isQualified;
     private final Map<Integer, String> parameters = new HashMap<>();
 
-    /// @param isQualified with the tables' aliases
+    /// @param isQualified whether names include the table's alias
     ExplainColumns(CatalogView catalog, List<Plan> subPlans, boolean isQualified) {
         this.catalog = catalog;
         this.subPlans = subPlans;
@@ -30,7 +30,7 @@ final class ExplainColumns {
         parameters.put(number, value);
     }
 
-    /// For the expressions of a step with these inputs.
+    /// Returns a formatter for the expressions of a step with these inputs.
     ExplainExpressions over(Plan... inputs) {
         return new ExplainExpressions(
                 catalog,
@@ -46,7 +46,8 @@ final class ExplainColumns {
                         });
     }
 
-    /// For what is shown as a part of the step itself: HAVING speaks of `count(*)` as it is.
+    /// Returns a formatter for expressions that are shown as part of `plan` itself, so that HAVING
+    /// shows `count(*)` without parentheses.
     ExplainExpressions inside(Plan plan) {
         return new ExplainExpressions(
                 catalog,
@@ -56,7 +57,7 @@ final class ExplainColumns {
                                 : over(plan).of(expression));
     }
 
-    /// A column as a step above speaks of it: what was computed stands in parentheses.
+    /// Returns a column's name as a higher step shows it, in parentheses if it is computed.
     private String reference(Plan plan, int column) {
         var text = column(plan, column);
         for (int i = 0; i < text.length(); i++) {
@@ -119,7 +120,7 @@ final class ExplainColumns {
         };
     }
 
-    /// RETURNING sees the written row by attribute number.
+    /// Returns a formatter for RETURNING, which reads the written row by attribute number.
     ExplainExpressions returned(Plan.Modify modify) {
         int[] all = new int[modify.table().columns().size()];
         for (int i = 0; i < all.length; i++) {
@@ -129,7 +130,7 @@ final class ExplainColumns {
         return over(written, modify.input());
     }
 
-    /// The input of a step that changes no column.
+    /// Returns the input of a step that changes no column.
     static Plan input(Plan plan) {
         return switch (plan) {
             case Plan.OneTimeFilter p -> p.input();
@@ -158,7 +159,7 @@ final class ExplainColumns {
                 : reference(right, column - left.width());
     }
 
-    /// The column's own name, if it is a plain one.
+    /// Returns the unqualified name of a plain column, or else `columnN`.
     private String last(Plan plan, int column) {
         var text = column(plan, column);
         var name = text.substring(text.lastIndexOf('.') + 1);

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One step as EXPLAIN shows it. Steps of a plan that PostgreSQL has no node for are parts of the
-/// one below them.
+/// One node of EXPLAIN's output. A step for which PostgreSQL has no node is shown as part of the
+/// node below it.
 final class ExplainNode {
 
-    /// As `Nested Loop Left Join`, in one line; for a scan without what is scanned.
+    /// The node's heading, such as `Nested Loop Left Join`; for a scan without the table.
     final String title;
 
-    /// `Node Type` in JSON, and the fields that make up the title.
+    /// `Node Type` and the other JSON fields that make up the title.
     final Map<String, Object> kind = new LinkedHashMap<>();
 
     /// Fields by their labels; strings or lists of strings.
@@ -35,13 +35,13 @@ final class ExplainNode {
         this.plan = plan;
     }
 
-    /// Makes a step above a part of this one, which shows its cost and time from now on.
+    /// Absorbs the step above, whose cost and time this node shows from now on.
     void cover(Plan above) {
         covered.add(plan);
         plan = above;
     }
 
-    /// What was noted of all its parts while they ran.
+    /// Returns the notes of EXPLAIN ANALYZE for all steps that this node covers.
     Map<String, String> notes(ActualFigures.Source measured) {
         var notes = new LinkedHashMap<String, String>();
         for (var part : covered) {

@@ -14,7 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Makes the [ExplainNode]s of a statement.
+/// Builds the [ExplainNode]s of a statement.
 final class ExplainNodeBuilder {
 
     private static final String FILTER = "Filter";
@@ -40,7 +40,7 @@ final class ExplainNodeBuilder {
         return top(statement.root());
     }
 
-    /// The tree of a query of its own, with the common tables that it is the first to read.
+    /// Builds the tree of a query or subquery, with the CTEs that it is the first to read.
     private ExplainNode top(Plan plan) {
         var tables = new ArrayList<Plan.CteScan>();
         collect(plan, tables, new HashSet<>());
@@ -297,7 +297,8 @@ final class ExplainNodeBuilder {
         return node;
     }
 
-    /// Grouping sets give several lines with the same label.
+    /// Makes a label unique by invisible padding, since grouping sets need several lines with the
+    /// same label.
     private static String unique(ExplainNode node, String label) {
         var free = label;
         while (node.details.containsKey(free)) {

@@ -5,10 +5,9 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What EXPLAIN shall show.
+/// The options of EXPLAIN.
 ///
-/// @param isAnalyze the statement is run as well
-/// @param hasSummary null: with `isAnalyze` only
+/// @param hasSummary null if not given; it then follows `isAnalyze`
 public record ExplainOptions(
         boolean isAnalyze,
         boolean isVerbose,
@@ -20,7 +19,7 @@ public record ExplainOptions(
     public static final ExplainOptions DEFAULT =
             new ExplainOptions(false, false, true, true, null, false);
 
-    /// With one option of `EXPLAIN (…)`; `value` is null where none is given.
+    /// Applies one option of `EXPLAIN (…)`; `value` is null if none is given.
     public ExplainOptions with(String name, @Nullable String value) {
         return switch (name) {
             case "analyze" ->
@@ -48,7 +47,8 @@ public record ExplainOptions(
         };
     }
 
-    /// Counters that stay at zero here, which PostgreSQL does not print either.
+    /// Accepts BUFFERS and WAL without effect: their counters would be zero, which PostgreSQL does
+    /// not print either. Refuses SETTINGS.
     private ExplainOptions nothing(String name, @Nullable String value) {
         if (isOn(name, value) && name.equals("settings")) {
             throw SqlException.unsupported("EXPLAIN (SETTINGS)");

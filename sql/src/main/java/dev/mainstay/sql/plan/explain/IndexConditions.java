@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The bounds of an index scan as conditions.
+/// Formats the bounds of an index scan as its `Index Cond`.
 final class IndexConditions {
 
     private final Plan.IndexScan plan;
@@ -18,7 +18,7 @@ final class IndexConditions {
         this.values = names.over();
     }
 
-    /// Null if the whole index is read.
+    /// Returns the condition, or null if the whole index is read.
     @Nullable String text() {
         int place = 0;
         for (var value : plan.equal()) {
@@ -57,7 +57,7 @@ final class IndexConditions {
                 : String.valueOf(part.expression());
     }
 
-    /// A value that was brought to the column's type, as it was before.
+    /// Strips the conversion to the column's type that the planner added.
     private static Expr written(Expr value) {
         if (value instanceof Expr.Case choice && choice.whens().size() == 1) {
             return written(choice.whens().getFirst().result());

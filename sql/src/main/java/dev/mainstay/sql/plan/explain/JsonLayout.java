@@ -19,7 +19,7 @@ final class JsonLayout {
         this.measured = measured;
     }
 
-    /// A number as it shall stand there.
+    /// A value that is written without quotes.
     private record Raw(String text) {}
 
     String write(ExplainNode root, Explain.Times times) {

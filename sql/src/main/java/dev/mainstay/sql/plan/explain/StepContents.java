@@ -8,12 +8,12 @@ import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What EXPLAIN looks for inside a step.
+/// Finds the tables and subqueries of a step, for EXPLAIN.
 final class StepContents {
 
     private StepContents() {}
 
-    /// How many tables and the like a plan reads or writes.
+    /// Counts the tables and other row sources that a plan reads or writes.
     static int tables(Plan plan) {
         var inputs = PlanTree.inputs(plan);
         if (inputs.isEmpty()) {
@@ -29,8 +29,8 @@ final class StepContents {
         return tables;
     }
 
-    /// The subqueries in a step's own expressions; what is only asked when rows changed meanwhile
-    /// is left out.
+    /// Returns the subqueries in a step's own expressions, without those that only a recheck
+    /// evaluates.
     static List<Expr.SubPlan> subPlans(Plan plan) {
         var found = new ArrayList<Expr.SubPlan>();
         switch (plan) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// EXPLAIN's tree of lines.
+/// Writes EXPLAIN's text format.
 final class TextLayout {
 
     private final ExplainOptions options;

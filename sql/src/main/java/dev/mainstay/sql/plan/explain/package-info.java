@@ -1,4 +1,4 @@
-/// EXPLAIN: plans as text or JSON, in PostgreSQL's layout.
+/// EXPLAIN: formats plans as text or JSON, in PostgreSQL's layout. Start at [Explain].
 @NullMarked
 package dev.mainstay.sql.plan.explain;
 

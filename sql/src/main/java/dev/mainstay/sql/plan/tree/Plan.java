@@ -10,28 +10,31 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One step of a statement: pulls rows from its inputs and gives rows. Named as EXPLAIN shows it.
+/// One step of a plan: it pulls rows from its inputs and produces rows. PostgreSQL's counterpart is
+/// `plannodes.h`, and the steps are named as EXPLAIN shows them.
 ///
-/// A row is an `Object[]` with a value per column. Expressions refer to the columns of the inputs
-/// by [Expr.Slot] (input 0 is the left or only one, 1 the right one), and to values handed down
-/// from plans above by [Expr.Param] with `isExecution`. `cost` is only shown, and chosen by.
+/// A row is an `Object[]` with a value per column. Expressions refer to input columns by
+/// [Expr.Slot] (input 0 is the left or only input, 1 the right), and to values that outer steps
+/// pass down by an [Expr.Param] with `isExecution`. Only the planner and EXPLAIN read `cost`.
 public sealed interface Plan {
 
     int ROW_KEY = -7;
     int ROW_REVISION = -8;
 
-    /// @param rows expected
-    /// @param width in bytes
+    /// @param rows the estimated number of rows
+    /// @param width the estimated size of a row in bytes
     record Cost(double startup, double total, double rows, int width) {}
 
     Cost cost();
 
-    /// The number of columns it gives.
+    /// Returns the number of output columns.
     int width();
 
-    /// What a scan gives of a stored row, by place in the output row: the attribute number, 0 for
-    /// the whole row as a value, negative ones as in [Expr.Var]; and for UPDATE, DELETE and row
-    /// locks [#ROW_KEY], the row's key as `byte[]`, and [#ROW_REVISION], a `Long`.
+    /// Reads a whole table.
+    ///
+    /// @param columns what each output column holds: an attribute number, 0 for the whole row as a
+    ///   value, or a system column as in [Expr.Var]. UPDATE, DELETE and row locks also ask for
+    ///   [#ROW_KEY], the row's key as `byte[]`, and [#ROW_REVISION], a `Long`
     record SeqScan(Relation table, String alias, int[] columns, @Nullable Expr filter, Cost cost)
             implements Plan {
         @Override
@@ -40,11 +43,14 @@ public sealed interface Plan {
         }
     }
 
-    /// Entries of one index in its order. `equal` are the values of the first columns; then `from`
-    /// and `to` bound the next one. `anyOf`: instead of the last `equal`, each element of that
-    /// array, each once and in the index's order. Bounds see only parameters and constants; a null
-    /// one finds nothing. `isUniqueMatch`: at most one row can be found. A filter sees the output
-    /// row.
+    /// Reads a table in the order of one index. The bounds may use only parameters and constants,
+    /// and a bound that evaluates to NULL finds nothing.
+    ///
+    /// @param equal the values of the first index columns
+    /// @param anyOf an array of values for the next column; each is looked up once, in index order
+    /// @param from with `to`, bounds the column after those
+    /// @param isUniqueMatch whether at most one row can match
+    /// @param filter reads the output row
     record IndexScan(
             Relation table,
             String alias,
@@ -67,8 +73,9 @@ public sealed interface Plan {
 
     record Bound(Expr value, boolean isInclusive) {}
 
-    /// A relation of `pg_catalog` that is computed. `names` narrow it where the filter pins a
-    /// column: attribute number and value, a hint that may be ignored.
+    /// Reads a computed relation of `pg_catalog`.
+    ///
+    /// @param pins columns that the filter fixes to one value; a hint that the scan may ignore
     record SystemScan(
             int relation,
             String name,
@@ -104,13 +111,14 @@ public sealed interface Plan {
 
     record ValuesScan(String alias, List<List<Expr>> rows, int width, Cost cost) implements Plan {}
 
-    /// Reads what plan `plan` of the statement gives, run once and kept.
+    /// Reads a common table expression: the statement's sub-plan number `plan`, which runs once and
+    /// keeps its rows.
     record CteScan(String name, int plan, int width, Cost cost) implements Plan {}
 
-    /// The rows of the last round, inside a [RecursiveUnion].
+    /// Reads the rows of the previous iteration, inside a [RecursiveUnion].
     record WorkTableScan(String name, int union, int width, Cost cost) implements Plan {}
 
-    /// One row without input, or none if `condition` is not true.
+    /// Produces one row without input, or none if `condition` is not true.
     record Result(List<Expr> expressions, @Nullable Expr condition, Cost cost) implements Plan {
         @Override
         public int width() {
@@ -125,7 +133,7 @@ public sealed interface Plan {
         }
     }
 
-    /// As [Project], where some expressions are set-returning calls at the top.
+    /// Like [Project], but some of the expressions are calls of set-returning functions.
     record ProjectSet(Plan input, List<Expr> expressions, Cost cost) implements Plan {
         @Override
         public int width() {
@@ -133,8 +141,8 @@ public sealed interface Plan {
         }
     }
 
-    /// All of the input or nothing: the condition sees no row and is asked once, before the input
-    /// begins.
+    /// A one-time filter: passes all input rows or none. The condition reads no row and is
+    /// evaluated before the input starts.
     record OneTimeFilter(Plan input, Expr condition, Cost cost) implements Plan {
         @Override
         public int width() {
@@ -149,8 +157,8 @@ public sealed interface Plan {
         }
     }
 
-    /// Gives left columns, then right ones (none for SEMI and ANTI). `parameters` are set from the
-    /// left row before the right side runs again. FULL only without parameters.
+    /// Produces the left columns, then the right ones (none for SEMI and ANTI). `parameters` are
+    /// set from each left row before the right side runs again. A FULL join has no parameters.
     record NestedLoop(
             Query.JoinKind kind,
             Plan left,
@@ -165,11 +173,11 @@ public sealed interface Plan {
         }
     }
 
-    /// Sets execution parameter `number` to `value`, which sees the left row as input 0.
+    /// Sets execution parameter `number` to `value`, which reads the left row as input 0.
     record Assign(int number, Expr value) {}
 
-    /// The right side is hashed. Keys are compared by `equalities`, their operators' oids;
-    /// `condition` sees both rows.
+    /// Joins through a hash table of the right side. `equalities` are the oids of the operators
+    /// that compare the keys; `condition` reads both rows.
     record HashJoin(
             Query.JoinKind kind,
             Plan left,
@@ -187,9 +195,9 @@ public sealed interface Plan {
         }
     }
 
-    /// The keys' expressions are all [Expr.Slot]s.
+    /// Sorts by keys whose expressions are all [Expr.Slot]s.
     ///
-    /// @param top the number of first rows that are enough, or null
+    /// @param top how many leading rows are needed, or null for all
     record Sort(Plan input, List<Expr.SortKey> keys, @Nullable Expr top, Cost cost)
             implements Plan {
         @Override
@@ -211,7 +219,7 @@ public sealed interface Plan {
         }
     }
 
-    /// Leaves out rows that equal the one before in these columns.
+    /// Drops each row that equals the previous row in these columns.
     record Unique(Plan input, int[] columns, List<Integer> equalities, Cost cost) implements Plan {
         @Override
         public int width() {
@@ -219,12 +227,15 @@ public sealed interface Plan {
         }
     }
 
-    /// Gives the group keys, then the aggregates, then, with several grouping sets, a `Long` whose
-    /// bit i says that key i is not grouped. `isSorted`: the input comes in the order of the keys;
-    /// else a hash table. Aggregates' expressions see the input row. `sets` are places in `keys`. A
-    /// key whose equality is 0 depends on the others: it is not compared, the group's first row
-    /// gives it. Above, an [Expr.Grouping] has as arguments that `Long`, then constants: the bits
-    /// to show.
+    /// Groups and aggregates. An output row has the group keys, then the aggregates and, with
+    /// several grouping sets, a `Long` whose bit i is set if key i is not grouped. An
+    /// [Expr.Grouping] above takes that `Long` and then the bit numbers to report.
+    ///
+    /// @param equalities the operator of each key. A key with 0 depends on the others: it is not
+    ///   compared, and the group's first row supplies it
+    /// @param sets the grouping sets, as indexes into `keys`
+    /// @param aggregates their arguments read the input row
+    /// @param isSorted whether the input is sorted by the keys; otherwise a hash table is used
     record Aggregate(
             Plan input,
             List<Expr> keys,
@@ -240,8 +251,8 @@ public sealed interface Plan {
         }
     }
 
-    /// Gives the input's columns, then one for each call. The input is sorted by partition, then
-    /// order.
+    /// Produces the input's columns, then one for each window call. The input is sorted by
+    /// `partitionBy`, then `orderBy`.
     record WindowAgg(
             Plan input,
             List<Expr.SortKey> partitionBy,
@@ -258,7 +269,7 @@ public sealed interface Plan {
 
     record Append(List<Plan> inputs, int width, Cost cost) implements Plan {}
 
-    /// INTERSECT and EXCEPT; `kind` i or e. Rows are compared by `equalities`.
+    /// INTERSECT or EXCEPT. Rows are compared by `equalities`.
     record SetOp(
             SetOperator kind,
             boolean isAll,
@@ -273,7 +284,8 @@ public sealed interface Plan {
         }
     }
 
-    /// WITH RECURSIVE; `id` is what [WorkTableScan] refers to. Without `isAll` rows are given once.
+    /// WITH RECURSIVE. A [WorkTableScan] refers to it by `id`. Without `isAll`, duplicates are
+    /// removed.
     record RecursiveUnion(
             int id, Plan first, Plan next, boolean isAll, List<Integer> equalities, Cost cost)
             implements Plan {
@@ -290,7 +302,8 @@ public sealed interface Plan {
         }
     }
 
-    /// Locks the rows whose keys stand in these columns, and looks at them again if they changed.
+    /// Locks the table rows behind each input row, and rechecks those that were updated
+    /// concurrently.
     record LockRows(Plan input, List<Lock> locks, Recheck recheck, Cost cost) implements Plan {
         @Override
         public int width() {
@@ -298,18 +311,20 @@ public sealed interface Plan {
         }
     }
 
-    /// @param keyColumn where the input row has the row's key, as `byte[]`, null for the missing
-    ///   side of an outer join; its revision, a `Long`, stands at the next place
+    /// @param keyColumn the input column with the row's key as `byte[]`, which is NULL on the null
+    ///   side of an outer join. The next column has the row's revision, a `Long`
     record Lock(Relation table, int keyColumn, LockStrength strength, LockWaitPolicy waitPolicy) {}
 
-    /// INSERT, UPDATE, DELETE. For INSERT the input gives the new row, one column per attribute.
-    /// For UPDATE and DELETE it gives what was read, with the row's key (`byte[]`) at `keyColumn`
-    /// and its revision (`Long`) at the next place. Once the row is locked and, if it had changed,
-    /// looked at again, `values` give attributes `updated` from that input row. A view's row has no
-    /// key: its attributes come first in the input row, and triggers do the rest.
+    /// INSERT, UPDATE, DELETE or MERGE; PostgreSQL's `ModifyTable`.
     ///
-    /// Gives the rows of `returning`, which see input 0: the written (or deleted) row by attribute
-    /// number − 1, and input 1: the input's row.
+    /// For INSERT the input is the new row, one column per attribute. For UPDATE and DELETE it is
+    /// what was read, with the row's key (`byte[]`) at `keyColumn` and its revision (`Long`) in the
+    /// next column. Once the row is locked and, if it had changed, rechecked, `values` compute the
+    /// attributes `updated` from that input row. A view's row has no key: its attributes come first
+    /// in the input row, and triggers do the writing.
+    ///
+    /// The output is `returning`. Its input 0 is the written or deleted row, indexed by attribute
+    /// number − 1, and its input 1 is the input row.
     record Modify(
             Query.Command command,
             Relation table,
@@ -326,7 +341,7 @@ public sealed interface Plan {
             Cost cost)
             implements Plan {
 
-        /// All but MERGE.
+        /// Creates a step for any command but MERGE.
         public Modify(
                 Query.Command command,
                 Relation table,
@@ -351,8 +366,8 @@ public sealed interface Plan {
         }
     }
 
-    /// WHEN … THEN of MERGE: `values` are those of attributes `columns`, in an INSERT of all.
-    /// Without a key in the input row the source's row has no partner.
+    /// A WHEN clause of MERGE. `values` are assigned to the attributes `columns`; an INSERT lists
+    /// all attributes. A source row is not matched if the input row has no key.
     record MergeStep(
             boolean isMatched,
             Query.Command command,
@@ -360,13 +375,13 @@ public sealed interface Plan {
             int[] columns,
             List<Expr> values) {}
 
-    /// The SQL inside a table's descriptor, analyzed. All see the table's row as input 0, by
-    /// attribute number − 1.
+    /// The analyzed expressions of a table's descriptor that a write must evaluate. All read the
+    /// table's row as input 0, indexed by attribute number − 1.
     ///
-    /// @param generated by attribute number
-    /// @param checks by the constraint's oid, in the order of their names
-    /// @param indexes by the index's oid; only those with expressions or a predicate
-    /// @param views what views ask of rows that are written through them
+    /// @param generated the generated columns, by attribute number
+    /// @param checks the CHECK constraints by oid, in the order of their names
+    /// @param indexes the indexes with expressions or a predicate, by oid
+    /// @param views the WITH CHECK OPTION conditions of the views that the write goes through
     record RowRules(
             Map<Integer, Expr> generated,
             Map<Integer, Expr> checks,
@@ -380,11 +395,12 @@ public sealed interface Plan {
         }
     }
 
-    /// @param parts one an index column, null for a plain one
+    /// @param parts an expression for each index column, null for a plain column
     record IndexRule(List<@Nullable Expr> parts, @Nullable Expr predicate) {}
 
-    /// ON CONFLICT; without `isUpdate` DO NOTHING. `values` and `condition` see input 0: the
-    /// existing row, input 1: the proposed one, both by attribute number − 1.
+    /// ON CONFLICT DO UPDATE or, without `isUpdate`, DO NOTHING. `values` and `condition` read the
+    /// existing row as input 0 and the proposed row as input 1, both indexed by attribute number −
+    /// 1.
     record Conflict(
             List<Integer> indexes,
             boolean isUpdate,
@@ -398,9 +414,11 @@ public sealed interface Plan {
                 : left.width() + right.width();
     }
 
-    /// A whole statement: its tree, the plans that [Expr.SubPlan] and [CteScan] refer to by number,
-    /// and how many execution parameters there are. `columns` describe what it gives. Sub-plans
-    /// whose root is a [Modify] are run to their end even if nobody reads them.
+    /// The plan of a whole statement; PostgreSQL's `PlannedStmt`.
+    ///
+    /// @param subPlans the plans that [Expr.SubPlan] and [CteScan] refer to by number. One whose
+    ///   root is a [Modify] runs to its end even if nothing reads it
+    /// @param parameters the number of execution parameters
     record Statement(
             Query.Command command,
             Plan root,
@@ -411,6 +429,6 @@ public sealed interface Plan {
             List<Integer> relations,
             long catalogEpoch) {}
 
-    /// @param table,attribute where a plain column comes from, or 0
+    /// @param table,attribute the origin of a plain column, or 0
     record OutputColumn(String name, int type, int typmod, int table, int attribute) {}
 }

@@ -10,8 +10,7 @@ public final class PlanTree {
 
     private PlanTree() {}
 
-    /// The steps from which a step gets its rows. Plans of subqueries and common table expressions
-    /// are not among them.
+    /// Returns a step's inputs, without the plans of subqueries and common table expressions.
     public static List<Plan> inputs(Plan plan) {
         return switch (plan) {
             case Plan.SeqScan _,
@@ -43,7 +42,7 @@ public final class PlanTree {
         };
     }
 
-    /// Shows the expressions of one step, without those of its inputs and of its table's rules.
+    /// Visits the expressions of one step, without those of its inputs and of its table's rules.
     public static void expressions(Plan plan, Consumer<Expr> to) {
         switch (plan) {
             case Plan.SeqScan p -> visit(p.filter(), to);
@@ -79,28 +78,6 @@ public final class PlanTree {
                     Plan.RecursiveUnion _,
                     Plan.LockRows _,
                     Plan.Materialize _ -> {}
-            case Plan.NestedLoop _,
-                    Plan.HashJoin _,
-                    Plan.Aggregate _,
-                    Plan.WindowAgg _,
-                    Plan.Modify _ ->
-                    ofLargeStep(plan, to);
-        }
-    }
-
-    private static void index(Plan.IndexScan scan, Consumer<Expr> to) {
-        scan.equal().forEach(to);
-        visit(scan.anyOf(), to);
-        for (var bound : new Plan.@Nullable Bound[] {scan.from(), scan.to()}) {
-            if (bound != null) {
-                to.accept(bound.value());
-            }
-        }
-        visit(scan.filter(), to);
-    }
-
-    private static void ofLargeStep(Plan plan, Consumer<Expr> to) {
-        switch (plan) {
             case Plan.NestedLoop p -> {
                 p.parameters().forEach(parameter -> to.accept(parameter.value()));
                 visit(p.condition(), to);
@@ -122,8 +99,18 @@ public final class PlanTree {
                 p.calls().forEach(to);
             }
             case Plan.Modify p -> modify(p, to);
-            default -> throw new AssertionError(plan);
         }
+    }
+
+    private static void index(Plan.IndexScan scan, Consumer<Expr> to) {
+        scan.equal().forEach(to);
+        visit(scan.anyOf(), to);
+        for (var bound : new Plan.@Nullable Bound[] {scan.from(), scan.to()}) {
+            if (bound != null) {
+                to.accept(bound.value());
+            }
+        }
+        visit(scan.filter(), to);
     }
 
     private static void modify(Plan.Modify modify, Consumer<Expr> to) {
