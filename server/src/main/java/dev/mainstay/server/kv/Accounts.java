@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// @param isOn whether anybody is asked who he is
 /// @param revision grows with each change
 /// @param tokenKey signs the tokens of those who have signed on
-/// @param users with what [dev.mainstay.server.security.ScramSecret] stores as their passwords
+/// @param users with what [dev.mainstay.sql.access.ScramSecret] stores as their passwords
 record Accounts(
         boolean isOn,
         long revision,

@@ -38,7 +38,7 @@ import dev.mainstay.client.proto.AuthenticateRequest;
 import dev.mainstay.client.proto.AuthenticateResponse;
 import dev.mainstay.client.proto.Permission;
 import dev.mainstay.client.proto.User;
-import dev.mainstay.server.security.ScramSecret;
+import dev.mainstay.sql.access.ScramSecret;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
 

@@ -1,7 +1,7 @@
 package dev.mainstay.server.kv;
 
 import dev.mainstay.server.security.LoginThrottle;
-import dev.mainstay.server.security.ScramSecret;
+import dev.mainstay.sql.access.ScramSecret;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ final class PasswordChecks {
 
     private boolean isRight(Accounts accounts, String name, String password) {
         var stored = secret(accounts, name);
-        return (stored == null ? NOBODYS : stored).isOf(password)
+        return (stored == null ? NOBODYS : stored).matches(password)
                 && stored != null
                 && !book.isExpired(name, System.currentTimeMillis());
     }

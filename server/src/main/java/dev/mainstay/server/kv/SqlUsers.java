@@ -8,7 +8,7 @@ public interface SqlUsers {
 
     /// What SQL knows of somebody.
     ///
-    /// @param secret of the password as [dev.mainstay.server.security.ScramSecret] stores it; empty
+    /// @param secret of the password as [dev.mainstay.sql.access.ScramSecret] stores it; empty
     ///   without one
     /// @param lastMillis until when the password is valid
     record SqlUser(

@@ -5,10 +5,10 @@ import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.ScramExchange;
 import dev.mainstay.server.security.ScramExchange.Malformed;
 import dev.mainstay.server.security.ScramExchange.Misbound;
-import dev.mainstay.server.security.ScramSecret;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Certificate;
 import dev.mainstay.server.security.hba.HbaRule.Guest;
+import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
 import dev.mainstay.sql.error.SqlException;
@@ -170,7 +170,7 @@ final class ClientAuthentication {
         expectAnswer("password");
         var said = in.getText(ClientEncoding.UTF8);
         var secret = secret(role);
-        return secret != null && secret.isOf(said);
+        return secret != null && secret.matches(said);
     }
 
     private boolean exchange(String user, @Nullable ScramSecret secret)

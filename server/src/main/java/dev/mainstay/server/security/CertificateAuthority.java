@@ -85,7 +85,7 @@ public final class CertificateAuthority {
         try {
             for (var name : List.of(NODES, CLIENTS)) {
                 var whom = name.equals(NODES) ? "nodes" : name;
-                var made = CertificateIssuer.make("Mainstay %s %s".formatted(number, whom));
+                var made = CertificateIssuer.selfSigned("Mainstay %s %s".formatted(number, whom));
                 var trusted = PemFiles.text(made.certificate());
                 if (isIn(directory)) {
                     trusted += Files.readString(directory.resolve(FOLDER).resolve(name + ".crt"));
@@ -227,7 +227,7 @@ public final class CertificateAuthority {
             hosts.addFirst(host);
         }
         var nodes = issuer(NODES);
-        return PemFiles.text(nodes.node(node, key, NODE_LIFE, hosts))
+        return PemFiles.text(nodes.issueNode(node, key, NODE_LIFE, hosts))
                 + PemFiles.text(nodes.certificate());
     }
 
@@ -256,7 +256,7 @@ public final class CertificateAuthority {
     /// Writes a client's certificate and key into a folder, and those of whom it can trust.
     public void admit(String client, Path into) throws IOException {
         try {
-            var made = issuer(CLIENTS).client(client, CLIENT_LIFE);
+            var made = issuer(CLIENTS).issueClient(client, CLIENT_LIFE);
             if (!Files.exists(into)) {
                 PrivateFiles.createFolder(into);
                 PemFiles.giveAway(into);
@@ -338,7 +338,7 @@ public final class CertificateAuthority {
             var own = folder.resolve(SELF + ".crt");
             var shown =
                     Files.exists(own) ? PemFiles.certificates(own).getLast() : certificate(NODES);
-            return JoinToken.of(shown, issuer(CLIENTS).client(name, life));
+            return JoinToken.of(shown, issuer(CLIENTS).issueClient(name, life));
         } catch (GeneralSecurityException e) {
             throw new IOException("no token could be made: " + e.getMessage(), e);
         }

@@ -1,8 +1,9 @@
 package dev.mainstay.server.security;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -10,46 +11,57 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// One who vouches for others by certificates (X.509, with keys of the curve P-256).
+/// A CA certificate with its private key. Signs X.509 certificates and revocation lists, with keys
+/// on the curve P-256. Bouncy Castle encodes them; the JDK does the cryptography.
 record CertificateIssuer(X509Certificate certificate, PrivateKey key) {
 
-    private static final Duration LIFE = Duration.ofDays(30 * 365);
+    private static final Duration CA_LIFETIME = Duration.ofDays(30 * 365);
 
-    /// Clocks differ.
-    private static final Duration BEFORE = Duration.ofDays(1);
+    /// Certificates are backdated by this much, so that a host whose clock is behind accepts them.
+    private static final Duration CLOCK_SKEW = Duration.ofDays(1);
 
-    private static final byte[] YES = Der.of(Der.BOOLEAN, new byte[] {(byte) 0xFF});
-    private static final byte[] ECDSA_SHA256 =
-            Der.of(Der.SEQUENCE, Der.oid(1, 2, 840, 10045, 4, 3, 2));
-    private static final byte[] SERVER = Der.oid(1, 3, 6, 1, 5, 5, 7, 3, 1);
-    private static final byte[] CLIENT = Der.oid(1, 3, 6, 1, 5, 5, 7, 3, 2);
-
-    /// What somebody can show.
+    /// A new certificate with its private key.
     record Issued(X509Certificate certificate, PrivateKey key) {}
 
-    static CertificateIssuer make(String name) throws GeneralSecurityException {
+    /// Creates a new key and a self-signed CA certificate for it.
+    static CertificateIssuer selfSigned(String name) throws GeneralSecurityException, IOException {
         var keys = newKeys();
-        var extensions =
-                List.of(
-                        // It vouches for others, and signs certificates and lists of revoked ones.
-                        extension(19, true, Der.of(Der.SEQUENCE, YES)),
-                        extension(15, true, Der.of(Der.BITS, new byte[] {1, 6})),
-                        extension(14, false, Der.of(Der.OCTETS, number(keys.getPublic()))));
-        var self = new X500Principal("CN=" + name);
-        return new CertificateIssuer(
-                sign(self, keys.getPrivate(), self, keys.getPublic(), LIFE, extensions),
-                keys.getPrivate());
+        var usage = new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign);
+        var keyId = new SubjectKeyIdentifier(keyIdentifier(keys.getPublic()));
+        var builder =
+                builder(new X500Principal("CN=" + name), name, keys.getPublic(), CA_LIFETIME)
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
+                        .addExtension(Extension.keyUsage, true, usage)
+                        .addExtension(Extension.subjectKeyIdentifier, false, keyId);
+        var certificate = parse(builder.build(signer(keys.getPrivate())).getEncoded());
+        return new CertificateIssuer(certificate, keys.getPrivate());
     }
 
     static KeyPair newKeys() throws GeneralSecurityException {
@@ -58,116 +70,95 @@ record CertificateIssuer(X509Certificate certificate, PrivateKey key) {
         return generator.generateKeyPair();
     }
 
-    /// A certificate for clients.
-    Issued client(String name, Duration life) throws GeneralSecurityException {
+    /// Creates a new key and a client certificate for it.
+    Issued issueClient(String name, Duration lifetime)
+            throws GeneralSecurityException, IOException {
         var keys = newKeys();
-        var made = vouch(name, keys.getPublic(), life, List.of(extension(37, false, use(CLIENT))));
-        return new Issued(made, keys.getPrivate());
+        var usage = new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth);
+        var builder =
+                builder(certificate.getSubjectX500Principal(), name, keys.getPublic(), lifetime)
+                        .addExtension(Extension.extendedKeyUsage, false, usage);
+        return new Issued(signLeaf(builder), keys.getPrivate());
     }
 
-    /// A certificate for a node, which others reach under any of these names.
-    X509Certificate node(String name, PublicKey key, Duration life, List<String> hosts)
-            throws GeneralSecurityException {
-        var names = new byte[hosts.size()][];
-        for (int i = 0; i < names.length; i++) {
-            names[i] = host(hosts.get(i));
-        }
-        return vouch(
-                name,
-                key,
-                life,
-                List.of(
-                        extension(37, false, use(SERVER, CLIENT)),
-                        extension(17, false, Der.of(Der.SEQUENCE, names))));
+    /// Issues a node's certificate, valid for these host names and addresses. A node is both the
+    /// server and the client of the other nodes.
+    X509Certificate issueNode(String name, PublicKey nodeKey, Duration lifetime, List<String> hosts)
+            throws GeneralSecurityException, IOException {
+        var purposes =
+                new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+        var names = hosts.stream().map(CertificateIssuer::hostName).toArray(GeneralName[]::new);
+        return signLeaf(
+                builder(certificate.getSubjectX500Principal(), name, nodeKey, lifetime)
+                        .addExtension(
+                                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
+                        .addExtension(
+                                Extension.subjectAlternativeName, false, new GeneralNames(names)));
     }
 
-    private static byte[] host(String host) {
-        try {
-            return Der.of(Der.FIELD + 7, InetAddress.ofLiteral(host).getAddress());
-        } catch (IllegalArgumentException e) {
-            return Der.of(Der.FIELD + 2, host.getBytes(StandardCharsets.US_ASCII));
-        }
+    /// Returns a revocation list, in DER, that names one certificate. The list is valid as long as
+    /// the CA certificate is.
+    byte[] revoke(X509Certificate revoked) throws GeneralSecurityException, IOException {
+        var now = Date.from(Instant.now());
+        return new JcaX509v2CRLBuilder(certificate, now)
+                .setNextUpdate(certificate.getNotAfter())
+                .addCRLEntry(revoked.getSerialNumber(), now, CRLReason.unspecified)
+                .build(signer(key))
+                .getEncoded();
     }
 
-    private static byte[] use(byte[]... uses) {
-        return Der.of(Der.SEQUENCE, uses);
-    }
-
-    private X509Certificate vouch(String name, PublicKey owner, Duration life, List<byte[]> special)
-            throws GeneralSecurityException {
-        var extensions = new ArrayList<>(special);
-        extensions.add(extension(15, true, Der.of(Der.BITS, new byte[] {7, (byte) 0x80})));
-        var whose = Der.of(Der.FIELD, number(certificate.getPublicKey()));
-        extensions.add(extension(35, false, Der.of(Der.SEQUENCE, whose)));
-        var issuer = certificate.getSubjectX500Principal();
-        return sign(issuer, key, new X500Principal("CN=" + name), owner, life, extensions);
-    }
-
-    private static byte[] extension(int kind, boolean isCritical, byte[] value) {
-        var content = Der.of(Der.OCTETS, value);
-        return isCritical
-                ? Der.of(Der.SEQUENCE, Der.oid(2, 5, 29, kind), YES, content)
-                : Der.of(Der.SEQUENCE, Der.oid(2, 5, 29, kind), content);
-    }
-
-    /// By which certificates name a key.
-    private static byte[] number(PublicKey key) throws GeneralSecurityException {
-        return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), 20);
-    }
-
-    private static X509Certificate sign(
-            X500Principal issuer,
-            PrivateKey by,
-            X500Principal subject,
-            PublicKey owner,
-            Duration life,
-            List<byte[]> extensions)
-            throws GeneralSecurityException {
-        var serial = new byte[16];
-        new SecureRandom().nextBytes(serial);
-        serial[0] = (byte) ((serial[0] & 0x3F) | 0x40);
-        var now = Instant.now();
-        var content =
-                Der.of(
-                        Der.SEQUENCE,
-                        Der.of(Der.AROUND, Der.of(Der.INTEGER, new byte[] {2})),
-                        Der.of(Der.INTEGER, serial),
-                        ECDSA_SHA256,
-                        issuer.getEncoded(),
-                        Der.of(Der.SEQUENCE, Der.time(now.minus(BEFORE)), Der.time(now.plus(life))),
-                        subject.getEncoded(),
-                        owner.getEncoded(),
-                        Der.of(
-                                Der.AROUND + 3,
-                                Der.of(Der.SEQUENCE, extensions.toArray(byte[][]::new))));
-        return parse(signed(content, by));
-    }
-
-    /// A list of revoked certificates with this one alone. It never runs out.
-    byte[] revoke(X509Certificate revoked) throws GeneralSecurityException {
-        var now = Der.time(Instant.now());
-        var serial = Der.of(Der.INTEGER, revoked.getSerialNumber().toByteArray());
-        var content =
-                Der.of(
-                        Der.SEQUENCE,
-                        ECDSA_SHA256,
-                        certificate.getSubjectX500Principal().getEncoded(),
-                        now,
-                        Der.time(certificate.getNotAfter().toInstant()),
-                        Der.of(Der.SEQUENCE, Der.of(Der.SEQUENCE, serial, now)));
-        return signed(content, key);
-    }
-
-    private static byte[] signed(byte[] content, PrivateKey by) throws GeneralSecurityException {
-        var signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(by);
-        signature.update(content);
-        return Der.of(Der.SEQUENCE, content, ECDSA_SHA256, Der.bits(signature.sign()));
-    }
-
+    /// Reads one certificate, in DER or PEM.
     static X509Certificate parse(byte[] certificate) throws GeneralSecurityException {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509")
                         .generateCertificate(new ByteArrayInputStream(certificate));
+    }
+
+    private static GeneralName hostName(String host) {
+        try {
+            var address = InetAddress.ofLiteral(host).getAddress();
+            return new GeneralName(GeneralName.iPAddress, new DEROctetString(address));
+        } catch (IllegalArgumentException _) {
+            return new GeneralName(GeneralName.dNSName, host);
+        }
+    }
+
+    private static X509v3CertificateBuilder builder(
+            X500Principal issuer, String name, PublicKey subjectKey, Duration lifetime) {
+        // Always 32 hexadecimal digits: file names contain the serial number.
+        var serial = new BigInteger(126, new SecureRandom()).setBit(126);
+        var now = Instant.now();
+        return new JcaX509v3CertificateBuilder(
+                issuer,
+                serial,
+                Date.from(now.minus(CLOCK_SKEW)),
+                Date.from(now.plus(lifetime)),
+                new X500Principal("CN=" + name),
+                subjectKey);
+    }
+
+    private X509Certificate signLeaf(X509v3CertificateBuilder builder)
+            throws GeneralSecurityException, IOException {
+        var issuerKeyId = new AuthorityKeyIdentifier(keyIdentifier(certificate.getPublicKey()));
+        return parse(
+                builder.addExtension(
+                                Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                        .addExtension(Extension.authorityKeyIdentifier, false, issuerKeyId)
+                        .build(signer(key))
+                        .getEncoded());
+    }
+
+    /// Computes the identifier by which a certificate refers to its issuer's key. The formula must
+    /// not change: stored CA certificates contain its result, and OpenSSL compares the two.
+    private static byte[] keyIdentifier(PublicKey key) throws GeneralSecurityException {
+        return Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()), 20);
+    }
+
+    private static ContentSigner signer(PrivateKey key) throws GeneralSecurityException {
+        try {
+            return new JcaContentSignerBuilder("SHA256withECDSA").build(key);
+        } catch (OperatorCreationException e) {
+            throw new GeneralSecurityException(e.getMessage(), e);
+        }
     }
 }

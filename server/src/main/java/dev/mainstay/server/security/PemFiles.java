@@ -17,23 +17,26 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
-/// Reads certificates and private keys as openssl writes them. Whatever is wrong names the file.
+/// Reads and writes certificates and private keys in PEM form, as openssl does. Every error names
+/// the file.
+///
+/// Only keys in the forms older than PKCS #8 need Bouncy Castle. Its jars are signed, so the class
+/// cache cannot hold them, and loading their first class would slow down every start with TLS.
 final class PemFiles {
 
     private static final Pattern KEY =
             Pattern.compile(
                     "-----BEGIN ((?:RSA |EC |ENCRYPTED )?)PRIVATE KEY-----([^-]*)-----END ");
 
-    private static final byte[] VERSION = {2, 1, 0};
-
     private PemFiles() {}
 
-    /// In the order of the file: the node's own first, then those that vouch for it.
+    /// Reads the certificates in the order of the file: in a chain, the leaf and then its issuers.
     static List<X509Certificate> certificates(Path file) throws IOException {
         var found = new ArrayList<X509Certificate>();
         try {
@@ -50,7 +53,7 @@ final class PemFiles {
         return found;
     }
 
-    /// The private key that belongs to a certificate.
+    /// Reads an unencrypted private key, and checks that it belongs to the certificate.
     static PrivateKey key(Path file, X509Certificate certificate) throws IOException {
         var text = KEY.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
         if (!text.find()) {
@@ -63,7 +66,7 @@ final class PemFiles {
         var owner = certificate.getPublicKey();
         try {
             var bytes = Base64.getMimeDecoder().decode(text.group(2));
-            var encoded = form.isEmpty() ? bytes : wrapped(bytes, owner);
+            var encoded = form.isEmpty() ? bytes : toPkcs8(bytes, owner);
             var key =
                     KeyFactory.getInstance(owner.getAlgorithm())
                             .generatePrivate(new PKCS8EncodedKeySpec(encoded));
@@ -91,7 +94,8 @@ final class PemFiles {
         }
     }
 
-    /// What root has written belongs to whom the folder around it belongs to.
+    /// When running as root, gives the file to the owner of its folder, so that the node can read
+    /// it.
     static void giveAway(Path file) throws IOException {
         var folder = file.toAbsolutePath().getParent();
         if (folder != null && System.getProperty("user.name", "").equals("root")) {
@@ -99,7 +103,7 @@ final class PemFiles {
         }
     }
 
-    /// Writes a file whole or not at all, and the folder for it if there is none.
+    /// Writes a file atomically, and creates its folder if that is missing.
     static void keep(Path folder, String name, byte[] content) throws IOException {
         if (!Files.exists(folder)) {
             PrivateFiles.createFolder(folder);
@@ -123,31 +127,11 @@ final class PemFiles {
         return "-----BEGIN %s-----\n%s\n-----END %s-----\n".formatted(type, lines, type);
     }
 
-    /// The older forms lack what PKCS #8 says about the algorithm; the certificate says the same.
-    private static byte[] wrapped(byte[] key, PublicKey owner) {
-        var said = owner.getEncoded();
-        // A sequence that begins with another: the algorithm.
-        int at = headerLength(said, 0);
-        int length = headerLength(said, at) + contentLength(said, at);
-        var algorithm = Arrays.copyOfRange(said, at, at + length);
-        return Der.of(Der.SEQUENCE, VERSION, algorithm, Der.of(Der.OCTETS, key));
-    }
-
-    private static int headerLength(byte[] der, int at) {
-        int first = der[at + 1] & 0xFF;
-        return first < 0x80 ? 2 : 2 + (first & 0x7F);
-    }
-
-    private static int contentLength(byte[] der, int at) {
-        int first = der[at + 1] & 0xFF;
-        if (first < 0x80) {
-            return first;
-        }
-        int length = 0;
-        for (int i = 0; i < (first & 0x7F); i++) {
-            length = length << 8 | (der[at + 2 + i] & 0xFF);
-        }
-        return length;
+    /// Converts an `RSA PRIVATE KEY` (PKCS #1) or an `EC PRIVATE KEY` (SEC 1) to PKCS #8. These
+    /// forms do not name their algorithm, so it is taken from the public key.
+    private static byte[] toPkcs8(byte[] key, PublicKey owner) throws IOException {
+        var algorithm = SubjectPublicKeyInfo.getInstance(owner.getEncoded()).getAlgorithm();
+        return new PrivateKeyInfo(algorithm, key).getEncoded();
     }
 
     private static boolean fits(PrivateKey key, PublicKey owner) throws GeneralSecurityException {
@@ -159,10 +143,10 @@ final class PemFiles {
                 };
         var signature = Signature.getInstance(algorithm);
         signature.initSign(key);
-        signature.update(VERSION);
+        signature.update(owner.getEncoded());
         var signed = signature.sign();
         signature.initVerify(owner);
-        signature.update(VERSION);
+        signature.update(owner.getEncoded());
         return signature.verify(signed);
     }
 }

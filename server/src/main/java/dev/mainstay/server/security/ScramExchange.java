@@ -1,13 +1,11 @@
 package dev.mainstay.server.security;
 
+import dev.mainstay.sql.access.ScramSecret;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /// The server's side of one SCRAM-SHA-256 log-in. Who has no secret gets the same questions as
@@ -22,8 +20,6 @@ public final class ScramExchange {
     private static final String BINDING = "tls-server-end-point";
 
     private static final int NONCE_BYTES = 18;
-    private static final int SALT_BYTES = 16;
-    private static final int ITERATIONS = 4096;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     /// Makes the salts of those who do not exist: the same for the same name.
@@ -69,14 +65,7 @@ public final class ScramExchange {
         this.shown = shown;
         this.isBound = isBound;
         this.isMock = secret == null;
-        this.secret = secret == null ? mock(user) : secret;
-    }
-
-    private static ScramSecret mock(String user) {
-        var salt = new byte[SALT_BYTES];
-        var digest = hmac(MOCK_KEY, user.getBytes(StandardCharsets.UTF_8));
-        System.arraycopy(digest, 0, salt, 0, SALT_BYTES);
-        return new ScramSecret(ITERATIONS, salt, digest, digest);
+        this.secret = secret == null ? ScramSecret.mock(ScramSecret.hmac(MOCK_KEY, user)) : secret;
     }
 
     /// Answers the client's first message.
@@ -166,23 +155,11 @@ public final class ScramExchange {
         if (!attribute(clientFinal, 1, 'r').equals(nonce)) {
             throw new Malformed("invalid SCRAM response");
         }
-        var signed =
-                (clientFirstBare + ',' + serverFirst + ',' + clientFinal.substring(0, proofAt))
-                        .getBytes(StandardCharsets.UTF_8);
-        return isProof(proof, signed) && !isMock
-                ? "v=" + Base64.getEncoder().encodeToString(hmac(secret.serverKey(), signed))
+        var authMessage =
+                clientFirstBare + ',' + serverFirst + ',' + clientFinal.substring(0, proofAt);
+        return secret.acceptsProof(proof, authMessage) && !isMock
+                ? "v=" + Base64.getEncoder().encodeToString(secret.serverSignature(authMessage))
                 : null;
-    }
-
-    private boolean isProof(byte[] proof, byte[] signed) {
-        if (proof.length != secret.storedKey().length) {
-            return false;
-        }
-        var clientKey = hmac(secret.storedKey(), signed);
-        for (int i = 0; i < clientKey.length; i++) {
-            clientKey[i] ^= proof[i];
-        }
-        return MessageDigest.isEqual(sha256(clientKey), secret.storedKey());
     }
 
     /// The value of the attribute at a place, which must have this letter.
@@ -198,23 +175,5 @@ public final class ScramExchange {
         var bytes = new byte[length];
         RANDOM.nextBytes(bytes);
         return bytes;
-    }
-
-    private static byte[] hmac(byte[] key, byte[] message) {
-        try {
-            var mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac.doFinal(message);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    private static byte[] sha256(byte[] message) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(message);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

@@ -32,7 +32,7 @@ import dev.mainstay.client.proto.WatchCreateRequest;
 import dev.mainstay.client.proto.WatchGrpc;
 import dev.mainstay.client.proto.WatchRequest;
 import dev.mainstay.client.proto.WatchResponse;
-import dev.mainstay.server.security.ScramSecret;
+import dev.mainstay.sql.access.ScramSecret;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;

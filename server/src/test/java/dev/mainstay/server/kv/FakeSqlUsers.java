@@ -1,6 +1,6 @@
 package dev.mainstay.server.kv;
 
-import dev.mainstay.server.security.ScramSecret;
+import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +28,7 @@ final class FakeSqlUsers implements SqlUsers {
     boolean knows(String name, String password) {
         var role = roles.get(name);
         var secret = role == null ? null : ScramSecret.parse(role.secret());
-        return secret != null && secret.isOf(password);
+        return secret != null && secret.matches(password);
     }
 
     @Override

@@ -104,6 +104,20 @@ class ClientAuthenticationTest {
     }
 
     @Test
+    void password_letsIn_inEverySpellingThatSaslPrepMakesEqual() throws SQLException {
+        var typed = "U\u0308nlock\u00a0\u2168";
+        try (var connection = connect(trusting, "postgres", "");
+                var statement = connection.createStatement()) {
+            statement.execute("create role alice login password '" + typed + "'");
+        }
+        for (var password : new String[] {typed, "Ünlock IX"}) {
+            try (var connection = connect(asking, "alice", password)) {
+                assertThat(connection.isValid(0)).isTrue();
+            }
+        }
+    }
+
+    @Test
     void connections_areRefused_aboveTheLimit() throws SQLException {
         var open = new ArrayList<Connection>();
         for (int i = 0; i < LIMIT; i++) {

@@ -1,5 +1,5 @@
 /// Privilege checks for the whole engine. [AccessControl] checks each run of a statement, and
-/// [RolePrivileges] computes what one role may do.
+/// [RolePrivileges] computes what one role may do. [ScramSecret] is the stored form of a password.
 @NullMarked
 package dev.mainstay.sql.access;
 

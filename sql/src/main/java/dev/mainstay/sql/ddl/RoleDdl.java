@@ -1,5 +1,6 @@
 package dev.mainstay.sql.ddl;
 
+import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.ast.RoleSpec;
 import dev.mainstay.sql.ast.RoleStmt.AlterRoleSetStmt;
@@ -140,7 +141,16 @@ final class RoleDdl {
             }
             return null;
         }
-        return Passwords.stored(text);
+        if (text.startsWith(ScramSecret.PREFIX)) {
+            // Dumps contain the verifier in place of the password.
+            return text;
+        }
+        if (text.matches("md5[0-9a-f]{32}")) {
+            throw new SqlException(
+                            SqlState.FEATURE_NOT_SUPPORTED, "MD5 passwords are not supported")
+                    .withHint("Give the password itself, or its SCRAM-SHA-256 verifier.");
+        }
+        return ScramSecret.of(text).text();
     }
 
     private @Nullable Long until(DefElem option) {
