@@ -31,7 +31,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `mainstay.v1.Admin`: members, switchover, digests. What blocks has a virtual thread of its own.
+/// The gRPC service `mainstay.v1.Admin`: members, switchover and digests. Each blocking call has a
+/// virtual thread.
 public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private static final Duration ASK_TIMEOUT = Duration.ofSeconds(1);
@@ -88,12 +89,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 });
     }
 
-    /// Event loop, like the cancellation itself.
+    /// Must run on the event loop, like the cancellation itself.
     private static boolean isCancelled(StreamObserver<?> observer) {
         return observer instanceof ServerCallStreamObserver<?> call && call.isCancelled();
     }
 
-    /// Not ABORTED for what the cluster's state does not allow: of a transaction that means void.
+    /// Returns the status for a failure. Never ABORTED, which for a transaction means that it was
+    /// voided.
     static Status status(Kind kind) {
         return switch (kind) {
             case NOT_LEADER -> Status.UNAVAILABLE;
@@ -176,7 +178,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
                 });
     }
 
-    /// At most an hour: nobody waits longer, and clocks of nanoseconds end somewhere.
+    /// Returns the requested timeout, capped at an hour so that deadlines in nanoseconds cannot
+    /// overflow.
     private static Duration millis(long asked, long otherwise) {
         return Duration.ofMillis(asked > 0 ? Math.min(asked, MILLIS_MAX) : otherwise);
     }
@@ -221,7 +224,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         return port > 0 && port <= 65_535;
     }
 
-    /// All members connect to it for as long as it is one.
+    /// Validates an address, to which all members will keep connecting.
     private static String address(String text) {
         if (!ADDRESS.matcher(text).matches()
                 || !isPort(text.substring(text.lastIndexOf(':') + 1))) {
@@ -230,7 +233,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
         return text;
     }
 
-    /// The member with this name or id that is not number `except`.
+    /// Returns the member with this name or id whose number is not `except`.
     private Member member(String name, long except) throws LogOperationException {
         Optional<Member> found =
                 gateway.membership().members().stream()

@@ -28,11 +28,11 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives every member the keys of the cluster's own authority, so that any survivor can let a new
-/// host in.
+/// Gives every member the keys of the cluster's certificate authority, so that any survivor can
+/// admit a new host.
 ///
-/// The keys stay out of the log, and so out of backups. Nobody can ask for them: a member that has
-/// them offers them by TLS to the addresses in the membership. So a removed member, whose
+/// The keys stay out of the log, and so out of backups. They cannot be requested: a member that has
+/// them offers them over TLS to the addresses in the membership. So a removed member, whose
 /// certificate may still be valid, does not get the keys of a new authority.
 public final class AuthoritySharing {
 
@@ -40,7 +40,8 @@ public final class AuthoritySharing {
     private static final String NAME = "mainstay.peer.Authority";
     private static final long ANSWER_SECONDS = 5;
 
-    /// The request has the authority's certificates, and its keys once the answer was true.
+    /// The first request has the authority's certificates. If the response is true, a second one
+    /// has its keys.
     private static final MethodDescriptor<Struct, BoolValue> OFFER =
             MethodDescriptor.<Struct, BoolValue>newBuilder()
                     .setType(MethodDescriptor.MethodType.UNARY)
@@ -58,7 +59,7 @@ public final class AuthoritySharing {
         this.tls = tls;
     }
 
-    /// To be called now and then, by a thread that may block.
+    /// Offers the keys to every other member. Called periodically by a thread that may block.
     ///
     /// @param channels must use TLS
     public void offer(Gateway gateway, Function<Member, Channel> channels) {
@@ -94,7 +95,8 @@ public final class AuthoritySharing {
                 .getValue();
     }
 
-    /// Callers need a member's certificate also while a cluster changes over to TLS.
+    /// Returns the service. Callers need a member's certificate, even while the cluster is
+    /// migrating to TLS.
     public ServerServiceDefinition definition() {
         var handler =
                 ServerCalls.<Struct, BoolValue>asyncUnaryCall(

@@ -39,13 +39,13 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// `mainstay.v1.Joining`: vouches for the key of a host that shows what `mainstay token` has made,
-/// once for each.
+/// The gRPC service `mainstay.v1.Joining`: issues a certificate to a new host that presents a token
+/// from `mainstay token`. Each token works once.
 public final class JoinService {
 
     public static final String NAME = "mainstay.v1.Joining";
 
-    /// Of the replicated settings that say for which keys tokens were used.
+    /// The prefix of the replicated settings that record for which key each token was used.
     private static final String USED = "security.token.";
 
     private static final byte[] ABSENT = {};
@@ -69,9 +69,10 @@ public final class JoinService {
         this.directory = directory;
     }
 
-    /// What [CertificateAuthority#adopt] takes, from the node behind `channel`.
+    /// Requests certificates from the node behind `channel`, in the form that
+    /// [CertificateAuthority#adopt] takes.
     ///
-    /// @param host under which others reach the node
+    /// @param host the name under which others reach the new node
     public static Map<String, String> ask(
             Channel channel, String node, String host, PublicKey key) {
         var encoded = Base64.getEncoder().encodeToString(key.getEncoded());
@@ -130,7 +131,8 @@ public final class JoinService {
                     } catch (StatusRuntimeException e) {
                         answer.onError(e);
                     } catch (IOException | InterruptedException | RuntimeException e) {
-                        // Whatever the guest has sent: a thread that dies ends the node.
+                        // Catch everything that bad input can cause: a thread that dies halts the
+                        // node.
                         var why = Status.INTERNAL.withDescription(String.valueOf(e.getMessage()));
                         answer.onError(why.asException());
                     }
@@ -156,7 +158,7 @@ public final class JoinService {
         var host = field(question, "host");
         var key = Base64.getDecoder().decode(field(question, "key"));
         var said = authority.vouch(node, host, key);
-        // Whoever did not get the answer may ask again, for the same key.
+        // A host that missed the response may ask again for the same key.
         if (!mark(USED + name, key, ABSENT) && !mark(USED + name, key, key)) {
             throw refusal("this token was used already: mainstay token makes another");
         }
@@ -168,7 +170,7 @@ public final class JoinService {
         return said;
     }
 
-    /// Whether the setting had the expected value.
+    /// Sets a replicated setting if it has the expected value, and returns whether it did.
     private boolean mark(String setting, byte[] value, byte[] expected)
             throws InterruptedException {
         var answer = new ArrayBlockingQueue<Outcome>(1);
@@ -185,7 +187,7 @@ public final class JoinService {
         return Status.PERMISSION_DENIED.withDescription(why).asRuntimeException();
     }
 
-    /// Keeps the certificate that the caller has shown.
+    /// Puts the caller's certificate into the gRPC context.
     private static final class WhoAsks implements ServerInterceptor {
 
         @Override

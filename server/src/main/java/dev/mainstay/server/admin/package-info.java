@@ -1,4 +1,5 @@
-/// HTTP and gRPC for operators: health, metrics, members, switchover.
+/// The gRPC services for operators and joining hosts: members, switchover and digests
+/// ([AdminService]), and certificates ([JoinService], [AuthoritySharing]).
 @NullMarked
 package dev.mainstay.server.admin;
 

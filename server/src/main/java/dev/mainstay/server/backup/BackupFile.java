@@ -16,7 +16,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The form of a backup: a [BackupHeader], the bytes of its files, then the SHA-256 of all that.
+/// The format of a backup: a [BackupHeader], the bytes of its files, then the SHA-256 of both.
 public final class BackupFile {
 
     private static final int CHECKSUM_BYTES = 32;
@@ -24,7 +24,7 @@ public final class BackupFile {
 
     private BackupFile() {}
 
-    /// How many bytes [#write] gives.
+    /// Returns how many bytes [#write] produces.
     static long length(BackupHeader header) {
         return header.encode().length + header.bytes() + CHECKSUM_BYTES;
     }
@@ -42,12 +42,12 @@ public final class BackupFile {
         out.write(checked.getMessageDigest().digest());
     }
 
-    /// Reads all of `file`, and fails if anything in it is not as it was written.
+    /// Reads all of `file`, and fails if it is damaged.
     public static BackupHeader check(Path file) throws IOException {
         return read(file, null);
     }
 
-    /// As above; its files are in the directory `into` then, durably.
+    /// Like [#check], and also extracts the files into the directory `into` and syncs them.
     static BackupHeader unpack(Path file, Path into) throws IOException {
         return read(file, into);
     }
@@ -70,7 +70,7 @@ public final class BackupFile {
         }
     }
 
-    /// Reads a backup that is a part of `file`.
+    /// Reads a backup from `source`, which is embedded in `file`.
     static BackupHeader read(Path file, InputStream source, @Nullable Path into)
             throws IOException {
         var raw = new BufferedInputStream(source, BUFFER_BYTES);

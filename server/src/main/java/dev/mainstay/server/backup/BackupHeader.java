@@ -9,13 +9,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/// The first lines of a backup, which `head` can show: where in the log it was taken, and what
-/// follows.
+/// The text lines that begin a backup, which `head` can show: its log position and its files.
 ///
-/// @param cluster number of the cluster that it was taken from
+/// @param cluster the id of the cluster that it was taken from
 /// @param index the last log entry that it holds
-/// @param micros commit time of the last change, microseconds since 1970
-/// @param digest of the state, see [dev.mainstay.statemachine.Digest#state]
+/// @param micros the commit time of the last change, in microseconds since 1970
+/// @param digest the state's digest, see [dev.mainstay.statemachine.Digest#state]
 /// @param parts the files whose bytes follow, in order
 public record BackupHeader(
         long cluster, long index, long revision, long micros, long digest, List<Part> parts) {
@@ -39,17 +38,17 @@ public record BackupHeader(
         }
     }
 
-    /// Of all files together.
+    /// Returns the total size of the files.
     public long bytes() {
         return parts.stream().mapToLong(Part::bytes).sum();
     }
 
-    /// Where it was taken, for people.
+    /// Describes the backup's position for people.
     public String inWords() {
         return "revision %d, log index %d, last change %s".formatted(revision, index, time(micros));
     }
 
-    /// To the second.
+    /// Formats a time to the second.
     public static String time(long micros) {
         return micros == 0
                 ? "never"
@@ -73,9 +72,9 @@ public record BackupHeader(
         return text.append(LAST_LINE).append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Reads up to the first byte behind the header.
+    /// Reads a header and nothing beyond it.
     ///
-    /// @throws IllegalArgumentException when this is no header
+    /// @throws IllegalArgumentException if the bytes are not a header
     static BackupHeader read(InputStream in) throws IOException {
         if (!line(in).equals(FIRST_LINE)) {
             throw new IllegalArgumentException("it does not begin with '" + FIRST_LINE + "'");

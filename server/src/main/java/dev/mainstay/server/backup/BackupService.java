@@ -15,8 +15,8 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.function.Supplier;
 
-/// `mainstay.v1.Backups`: sends a backup of this member's state, in the messages in which etcd
-/// sends its snapshots.
+/// The gRPC service `mainstay.v1.Backups`: streams a backup of this member's state, in etcd's
+/// snapshot messages.
 public final class BackupService {
 
     private static final String NAME = "mainstay.v1.Backups";
@@ -35,8 +35,8 @@ public final class BackupService {
     private final long cluster;
     private final Path scratch;
 
-    /// @param scratch where images lie while they are sent; on the state's own disk, so that they
-    ///   take hardly any room
+    /// @param scratch holds checkpoints while they are sent; on the state's disk, so that they take
+    ///   almost no space
     public BackupService(Supplier<Store> store, long cluster, Path scratch) {
         this.store = store;
         this.cluster = cluster;

@@ -10,20 +10,20 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/// Whatever file a cluster can begin with: what `mainstay backup` writes, and what `etcdctl
-/// snapshot save` gets from Mainstay or from etcd.
+/// Checks or restores any file that a cluster can begin with: the output of `mainstay backup`, or
+/// of `etcdctl snapshot save` against Mainstay or etcd.
 ///
-/// Each of these is checked whole; what fails names the file.
+/// The whole file is verified, and every error names it.
 public final class BackupSource {
 
     private static final int CHECKSUM_BYTES = 32;
 
-    /// What files of etcd are multiples of, but for the checksum behind a snapshot.
+    /// The size of an etcd file is a multiple of this, apart from a snapshot's trailing checksum.
     private static final int SECTOR_BYTES = 512;
 
     private BackupSource() {}
 
-    /// Reads all of `file`, and says in words what it holds.
+    /// Verifies all of `file`, and returns a description of its contents.
     public static String check(Path file) throws IOException {
         if (isOwn(file)) {
             return BackupFile.check(file).inWords();
@@ -38,8 +38,8 @@ public final class BackupSource {
         }
     }
 
-    /// Makes `directory` out of `file`: the state with which a new cluster begins. Says in words
-    /// what it holds.
+    /// Restores `file` into `directory` as the state of a new cluster, and returns a description of
+    /// its contents.
     public static String restore(Path file, Path directory) throws IOException {
         if (isOwn(file)) {
             return StateImage.restore(file, directory).inWords();
@@ -75,7 +75,8 @@ public final class BackupSource {
                 .formatted(revision);
     }
 
-    /// All but what bbolt has written: what is neither is then said to be no backup.
+    /// Returns true for any file that is not a bbolt database, so that an unknown file is reported
+    /// as not a backup.
     private static boolean isOwn(Path file) throws IOException {
         if (!Files.isRegularFile(file)) {
             throw new IOException("there is no backup " + file);
@@ -119,7 +120,7 @@ public final class BackupSource {
         }
     }
 
-    /// What the entries of a bucket hold, one after the other.
+    /// Concatenates the values of a bucket.
     private static final class Pieces extends InputStream {
 
         private final BoltReader.Cursor entries;

@@ -17,8 +17,7 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One backup on its way to a client, on a thread of its own that waits while the client does not
-/// read.
+/// Sends one backup to a client, on a thread of its own that blocks while the client does not read.
 final class BackupStream {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupStream.class);
@@ -85,7 +84,7 @@ final class BackupStream {
         }
     }
 
-    /// Sends each piece that it is given as a message. Fails when the client is gone.
+    /// Sends each write as messages. Fails when the client is gone.
     private final class Blobs extends OutputStream {
 
         private long remaining;

@@ -3,18 +3,18 @@ package dev.mainstay.server.backup;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// The forms that bbolt, etcd's storage, gives its pages. All numbers are little-endian.
+/// The page formats of bbolt, etcd's storage engine. All numbers are little-endian.
 ///
-/// ```
-/// page     id 64, flags 16, count 16, overflow 32, then `count` elements, then what they point to
-/// leaf     flags 32, position 32, key bytes 32, value bytes 32
-/// branch   position 32, key bytes 32, page 64
-/// meta     magic 32, version 32, page size 32, flags 32, root 64, sequence 64, free list 64,
-///          pages 64, transaction 64, checksum 64
-/// ```
+/// A page has a header (id 64, flags 16, count 16, overflow 32 bits), then `count` elements, then
+/// the data that they point to.
 ///
-/// A position counts from the element's own first byte. A leaf's value may be a bucket: the page of
-/// its root, and a sequence; where that page is 0, the root itself follows.
+/// - A leaf element: flags 32, position 32, key bytes 32, value bytes 32.
+/// - A branch element: position 32, key bytes 32, page 64.
+/// - A meta page: magic 32, version 32, page size 32, flags 32, root 64, sequence 64, free list 64,
+///   pages 64, transaction 64, checksum 64.
+///
+/// A position counts from the element's own first byte. A leaf's value may be a bucket: its root
+/// page and a sequence. If that page is 0, the root follows inline.
 final class BoltPage {
 
     static final int BYTES = 4096;
@@ -44,20 +44,20 @@ final class BoltPage {
         page.putLong(id).putShort((short) flags).putShort((short) count).putInt(overflow);
     }
 
-    /// Whether a file that begins with `start` is a database of bbolt.
+    /// Returns whether a file that begins with `start` is a bbolt database.
     static boolean isMeta(byte[] start) {
         return start.length >= HEADER_BYTES + Integer.BYTES
                 && ByteBuffer.wrap(start).order(ByteOrder.LITTLE_ENDIAN).getInt(HEADER_BYTES)
                         == MAGIC;
     }
 
-    /// What a meta page says.
+    /// The contents of a meta page.
     ///
-    /// @param root page of the bucket that holds the others
-    /// @param pages how many there are, also those that are free
+    /// @param root the page of the bucket that holds the other buckets
+    /// @param pages the number of pages, including free ones
     record Meta(int pageBytes, long root, long freeList, long pages, long transaction) {
 
-        /// A whole page.
+        /// Encodes a whole page.
         ByteBuffer encode(long id) {
             var page = allocate(BYTES);
             putHeader(page, id, META, 0, 0);

@@ -12,11 +12,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a database of bbolt, in which etcd keeps its data and hands out snapshots. Whatever a file
-/// holds, what fails is an [IOException]. Belongs to one thread.
+/// Reads a bbolt database, the format of etcd's data and snapshots. Any damage in the file causes
+/// an [IOException]. Not thread-safe.
 final class BoltReader implements AutoCloseable {
 
-    /// A page is as large as those of the machine that wrote the file.
+    /// The page size is that of the machine that wrote the file.
     private static final int[] PAGE_SIZES = {4096, 8192, 16_384, 65_536};
 
     private static final int META_BYTES = 80;
@@ -35,7 +35,7 @@ final class BoltReader implements AutoCloseable {
         }
     }
 
-    /// Of its two meta pages, that of the last transaction that was written whole.
+    /// Returns the newer of the two meta pages that is valid.
     private BoltPage.Meta meta() throws IOException {
         var newest = metaAt(0);
         for (int size : PAGE_SIZES) {
@@ -75,12 +75,12 @@ final class BoltReader implements AutoCloseable {
         return buffer.rewind();
     }
 
-    /// The bytes that belong to the database: behind them a snapshot has its checksum.
+    /// Returns the size of the database, without the checksum that follows in a snapshot.
     long bytes() {
         return meta.pages() * meta.pageBytes();
     }
 
-    /// The entries of a bucket, if there is one of this name.
+    /// Returns a cursor over the bucket of this name, if there is one.
     Optional<Cursor> bucket(String name) throws IOException {
         var wanted = name.getBytes(StandardCharsets.UTF_8);
         var names = new Cursor(page(meta.root()));
@@ -91,7 +91,7 @@ final class BoltReader implements AutoCloseable {
                     throw new IOException("its bucket " + name + " is damaged");
                 }
                 long root = bucket.getLong(0);
-                // A small one lies in its parent's page.
+                // A small bucket is stored inline in its parent's page.
                 return Optional.of(new Cursor(root != 0 ? page(root) : inline(bucket)));
             }
         }
@@ -123,7 +123,7 @@ final class BoltReader implements AutoCloseable {
         return new IOException("its page %d is damaged".formatted(page));
     }
 
-    /// A page, and how many of its elements were taken.
+    /// A page on the cursor's path, and how many of its elements were visited.
     private static final class Place {
         private final ByteBuffer page;
         private final int count;
@@ -135,7 +135,7 @@ final class BoltReader implements AutoCloseable {
         }
     }
 
-    /// A walk over a bucket in the order of its keys. Starts before the first.
+    /// Iterates over a bucket in key order. Starts before the first entry.
     final class Cursor {
 
         private static final byte[] NONE = {};

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Writes a database of bbolt, in which etcd keeps its data and hands out snapshots.
+/// Writes a bbolt database, the format of etcd's data and snapshots.
 ///
-/// Each page is written once, so the keys of a bucket must come in ascending order; of what was
-/// written only the first key of each page stays in memory. Belongs to one thread.
+/// Each page is written once, so the keys of a bucket must come in ascending order. Only the first
+/// key of each written page stays in memory. Not thread-safe.
 final class BoltWriter implements AutoCloseable {
 
     private static final long FREE_LIST_PAGE = 2;
@@ -23,7 +23,7 @@ final class BoltWriter implements AutoCloseable {
 
     private final FileChannel file;
 
-    /// By name: to the page of its root.
+    /// The root page of each bucket, by name.
     private final Map<String, Long> buckets = new TreeMap<>();
 
     private long next = FIRST_PAGE;
@@ -40,7 +40,8 @@ final class BoltWriter implements AutoCloseable {
         }
     }
 
-    /// Entries that wait for their page, and the first keys of the pages before.
+    /// One level of the tree: the entries of its unwritten page, and the first keys of its written
+    /// pages.
     private final class Level {
 
         private final int flags;
@@ -68,7 +69,7 @@ final class BoltWriter implements AutoCloseable {
             bytes = BoltPage.HEADER_BYTES;
         }
 
-        /// Writes what is left, and the levels above; the page of the root.
+        /// Writes the remaining entries and the levels above, and returns the root page.
         long root() throws IOException {
             if (!waiting.isEmpty() || written.isEmpty()) {
                 writePage();
@@ -107,7 +108,7 @@ final class BoltWriter implements AutoCloseable {
         buckets.put(name, bucket.leaves.root());
     }
 
-    /// Writes elements as one page, which may be longer than others, and says which.
+    /// Writes elements as one page, with overflow pages if needed, and returns its id.
     private long write(int flags, List<Element> elements, int bytes) throws IOException {
         int pages = (bytes + BoltPage.BYTES - 1) / BoltPage.BYTES;
         var page = BoltPage.allocate(pages * BoltPage.BYTES);
@@ -138,7 +139,7 @@ final class BoltWriter implements AutoCloseable {
         }
     }
 
-    /// Makes a database of what was written: before, it is none.
+    /// Writes the root and the meta pages. The file is not a valid database before.
     void finish() throws IOException {
         var names = new Level(BoltPage.LEAF);
         for (var bucket : buckets.entrySet()) {

@@ -23,15 +23,16 @@ import java.util.Arrays;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/// Writes snapshots that etcd's own tools read: the newest version of each key and the leases, as
-/// etcd keeps them. In a bucket that etcd does not know lies the whole backup, with SQL's tables.
+/// Writes snapshots that etcd's own tools can read: the newest version of each key and the leases,
+/// in etcd's format. An extra bucket, which etcd ignores, holds the whole backup including SQL's
+/// tables.
 public final class EtcdSnapshot {
 
     static final String KEYS = "key";
     static final String LEASES = "lease";
     static final String META = "meta";
 
-    /// Of a [BackupFile], in pieces.
+    /// The bucket that holds a [BackupFile], in pieces.
     static final String WHOLE = "mainstay";
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -42,7 +43,7 @@ public final class EtcdSnapshot {
     private final long cluster;
     private final Path scratch;
 
-    /// @param scratch where images lie meanwhile; on the state's own disk
+    /// @param scratch holds temporary files; on the state's disk
     public EtcdSnapshot(Supplier<Store> store, long cluster, Path scratch) {
         this.store = store;
         this.cluster = cluster;
@@ -52,7 +53,7 @@ public final class EtcdSnapshot {
     /// A file that the caller deletes, and the revision that it holds.
     public record Made(Path file, long revision) {}
 
-    /// Takes as long as it takes to write all keys twice.
+    /// Creates a snapshot. Blocks for as long as it takes to write all keys twice.
     public Made make() throws IOException {
         var work = scratch.resolve("snapshot-" + UUID.randomUUID());
         var file = work.resolveSibling(work.getFileName() + ".db");
@@ -98,7 +99,7 @@ public final class EtcdSnapshot {
                     META,
                     bucket -> {
                         bucket.put(utf8("consistent_index"), number(header.index()));
-                        // What was before is not in the file.
+                        // The file has no earlier history.
                         bucket.put(
                                 utf8("finishedCompactRev"), revision(header.revision(), 0, false));
                     });
@@ -107,7 +108,7 @@ public final class EtcdSnapshot {
         return header.revision();
     }
 
-    /// etcd keeps keys in the order of their revisions.
+    /// Writes the keys in the order of their revisions, as etcd stores them.
     private static void writeKeys(ReadView view, Path sorted, BoltWriter.Bucket bucket)
             throws IOException {
         long newest = view.position().revision();
@@ -140,7 +141,8 @@ public final class EtcdSnapshot {
                 }
             }
             if (last < newest) {
-                // The last change was a deletion, or none of etcd's keys: it counts all the same.
+                // The last change was a deletion, or not to etcd's keys. Its revision must still be
+                // in the file.
                 var nothing = KeyValue.newBuilder().setKey(ByteString.copyFrom(new byte[1]));
                 bucket.put(revision(newest, 0, true), nothing.build().toByteArray());
             }
@@ -161,7 +163,8 @@ public final class EtcdSnapshot {
                 .toByteArray();
     }
 
-    /// The key of a change: which transaction, which of its changes, and `t` for a deletion.
+    /// Encodes etcd's key of a change: the revision, the change's number in it, and `t` for a
+    /// deletion.
     private static byte[] revision(long main, long sub, boolean isDeletion) {
         var bytes = ByteBuffer.allocate(isDeletion ? 18 : 17);
         bytes.putLong(main).put((byte) '_').putLong(sub);
@@ -179,7 +182,7 @@ public final class EtcdSnapshot {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /// Puts what is written into numbered entries.
+    /// Stores each write as a numbered entry of a bucket.
     private static final class Pieces extends OutputStream {
 
         private final BoltWriter.Bucket bucket;

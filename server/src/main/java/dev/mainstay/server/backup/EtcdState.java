@@ -22,11 +22,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Makes a state out of what etcd holds: the newest version of each key, and the leases, under the
-/// same revisions. The past of the keys stays behind, as after a compaction. Belongs to one thread.
+/// Builds a state from an etcd snapshot: the newest version of each key and the leases, with the
+/// same revisions. Older versions are dropped, as after a compaction. Not thread-safe.
 final class EtcdState {
 
-    /// Where the log begins of which this state is the beginning.
+    /// The log index that the new state gets.
     private static final long INDEX = 1;
 
     private static final int REVISION_BYTES = 17;
@@ -35,10 +35,10 @@ final class EtcdState {
     private final ByteStore rows;
     private final ByteBatch batch;
 
-    /// To their times to live.
+    /// The time to live of each lease, by id.
     private final Map<Long, Long> leases = new HashMap<>();
 
-    /// What the newest revision changed: a watch may begin with it.
+    /// The changes of the newest revision, at which a watch may begin.
     private final List<ChangeRows.Touched> newest = new ArrayList<>();
 
     private long revision = 1;
@@ -50,9 +50,9 @@ final class EtcdState {
         this.batch = batch;
     }
 
-    /// Fills the empty store `rows`, and says which revision it has then.
+    /// Fills the empty store `rows`, and returns its revision.
     ///
-    /// @param micros when the snapshot was made, microseconds since 1970
+    /// @param micros when the snapshot was taken, in microseconds since 1970
     static long fill(ByteStore rows, BoltReader from, long micros) throws IOException {
         try (var batch = rows.newBatch()) {
             var state = new EtcdState(rows, batch);
@@ -64,7 +64,7 @@ final class EtcdState {
         }
     }
 
-    /// Reads all keys, and says the revision of the last change.
+    /// Reads all keys, and returns the revision of the last change.
     static long lastRevision(BoltReader from) throws IOException {
         long last = 1;
         var found = from.bucket(EtcdSnapshot.KEYS);
@@ -135,7 +135,7 @@ final class EtcdState {
         newest.add(new ChangeRows.Touched(key, !isDeletion, 0));
     }
 
-    /// Only now it is known which versions are the newest.
+    /// Computes the checksum and attaches keys to leases, now that the newest versions are known.
     private void addUp() {
         write();
         try (var all =

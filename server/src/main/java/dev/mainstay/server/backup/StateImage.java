@@ -14,21 +14,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 
-/// A directory with a whole state in it that no node uses.
+/// Operations on a directory that holds a whole state and is not in use by a node.
 public final class StateImage {
 
     private static final long MB = 1 << 20;
 
-    /// One reader, which nobody else waits for.
+    /// Small caches, for a single reader that is not urgent.
     static final RocksSettings SMALL = new RocksSettings(16 * MB, 8 * MB, 1024 * MB, 256, 2);
 
-    /// That of the first vote. With a smaller one a voter would count as one without a log, which
-    /// no candidate with a log accepts.
+    /// The term of the first election. With a lower one, a voter would count as having no log, and
+    /// no candidate with a log accepts its vote.
     private static final long FIRST_TERM = 1;
 
     private StateImage() {}
 
-    /// Says what a checkpoint holds.
+    /// Returns the backup header for a checkpoint.
     static BackupHeader describe(Path image, long cluster) throws IOException {
         var parts = new ArrayList<BackupHeader.Part>();
         try (var files = Files.list(image)) {
@@ -43,13 +43,13 @@ public final class StateImage {
         }
     }
 
-    /// Makes `directory` out of a backup: the state with which a new cluster begins.
+    /// Restores a backup into `directory` as the state of a new cluster.
     public static BackupHeader restore(Path backup, Path directory) throws IOException {
         Files.createDirectories(directory);
         return begin(backup, BackupFile.unpack(backup, directory), directory);
     }
 
-    /// The second half of that: the files are in the directory, and `header` says what they hold.
+    /// Finishes a restore whose files are already in `directory`, and checks them against `header`.
     static BackupHeader begin(Path backup, BackupHeader header, Path directory) throws IOException {
         var digest = found(directory);
         if (digest.state() != header.digest()) {
@@ -60,11 +60,11 @@ public final class StateImage {
         return header;
     }
 
-    /// Checks the state in `directory` against its own digest, and lets the log of a new cluster
-    /// begin behind it.
+    /// Verifies the state in `directory` against its digest, and prepares it as the start of a new
+    /// cluster's log.
     ///
-    /// The index goes on, so a member that has nothing yet finds no beginning of the log, and
-    /// fetches the state. The terms count anew, as the new cluster's votes do.
+    /// The index continues, so an empty member finds no start of the log and fetches the state.
+    /// Terms restart, like the new cluster's elections.
     public static Digest found(Path directory) throws IOException {
         try (var store = open(directory)) {
             var digest = store.recomputeDigest();
@@ -79,7 +79,7 @@ public final class StateImage {
         }
     }
 
-    /// Opens a state that no node uses, to change it.
+    /// Opens the state for writing.
     public static Store open(Path directory) {
         return open(RocksByteStore.open(directory, SMALL));
     }

@@ -1,5 +1,7 @@
-/// Backups: one file that holds one point of the log, made while a node serves, and made into the
-/// state of a new cluster's members.
+/// Backups: one file with the state at one log position, taken while a node serves, and restored as
+/// the state of a new cluster. Also reads and writes etcd's snapshots.
+///
+/// [BackupService] and [EtcdSnapshot] create the files; [BackupSource] checks and restores them.
 @NullMarked
 package dev.mainstay.server.backup;
 

@@ -1,6 +1,6 @@
 package dev.mainstay.server.config;
 
-/// The user's mistake in a configuration; the message is one line that names key, value and range.
+/// An invalid configuration. The message is one line that names the key, the value and the range.
 public final class BadConfig extends Exception {
 
     private static final long serialVersionUID = 1;

@@ -14,8 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a node's configuration file (HOCON) and checks every value; whatever it refuses, it
-/// refuses with one line.
+/// Reads a node's configuration file (HOCON) and validates every value. Each error is one line.
 public final class ConfigLoader {
 
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");

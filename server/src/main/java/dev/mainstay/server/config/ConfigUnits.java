@@ -2,7 +2,7 @@ package dev.mainstay.server.config;
 
 import java.time.Duration;
 
-/// Sizes and durations as people write them; what is written here, the loader reads back.
+/// Formats sizes and durations in a form that the loader can read back.
 final class ConfigUnits {
 
     private static final String[] BINARY = {"B", "KiB", "MiB", "GiB", "TiB"};

@@ -4,12 +4,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// How far two words are apart.
+/// Finds the closest known word, for "did you mean" hints.
 public final class EditDistance {
 
     private EditDistance() {}
 
-    /// Letters to insert, delete or replace to get from one to the other (Levenshtein).
+    /// Returns the Levenshtein distance between two words.
     public static int distance(String from, String to) {
         var row = new int[to.length() + 1];
         for (int j = 0; j <= to.length(); j++) {
@@ -27,7 +27,7 @@ public final class EditDistance {
         return row[to.length()];
     }
 
-    /// The first of those of `known` that are nearest.
+    /// Returns the closest of `known`; the first one in a tie.
     public static Optional<String> nearest(String word, Collection<String> known) {
         return known.stream().min(Comparator.comparingInt(name -> distance(word, name)));
     }

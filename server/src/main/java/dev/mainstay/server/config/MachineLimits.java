@@ -3,8 +3,8 @@ package dev.mainstay.server.config;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/// What this machine, or the container around this process, allows by its size. Three nodes on one
-/// laptop must fit, so a node takes a small part.
+/// Derives defaults from the size of this machine or container. Three nodes must fit on one laptop,
+/// so a node takes a small share.
 record MachineLimits(int processors, long memoryBytes) {
 
     private static final long MIB = 1024 * 1024;

@@ -5,14 +5,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that one node is told. Produced and checked by [ConfigLoader]; the rest of the node
-/// takes it as true.
+/// A node's configuration. [ConfigLoader] creates and validates it; the rest of the node trusts it.
 ///
 /// @param name the node's name, unique in the cluster
 /// @param directory the data directory, absolute
 /// @param listen where the ports are bound
 /// @param advertise how other machines reach this node
-/// @param group number of the group that the data directory must belong to; 0 = any
+/// @param group the group that the data directory must belong to; 0 for any
 public record NodeConfig(
         String name,
         Path directory,
@@ -26,7 +25,8 @@ public record NodeConfig(
         Security security,
         long group) {
 
-    /// Whether any other machine may read and write all keys here.
+    /// Returns whether any other machine could read and write all keys, without
+    /// `security.insecure`.
     public boolean isOpenToAll() {
         var host = listen.host;
         boolean isNear = host.startsWith("127.") || host.equals("localhost") || host.equals("::1");
@@ -35,7 +35,7 @@ public record NodeConfig(
                 && (security.certificate == null || security.clientCa == null);
     }
 
-    /// With certificates of the cluster's own authority.
+    /// Returns a copy that uses the certificates of the cluster's own authority.
     public NodeConfig with(
             Path certificate, Path key, @Nullable Path clientCa, @Nullable Path memberCa) {
         var own =
@@ -55,7 +55,7 @@ public record NodeConfig(
                 group);
     }
 
-    /// What to do about that, for people.
+    /// Returns the message that tells an operator how to fix [#isOpenToAll].
     public String openness() {
         return "listen.host = %s lets whoever reaches this node read and change everything: set"
                         .formatted(listen.host)
@@ -85,31 +85,31 @@ public record NodeConfig(
     /// @param requestBytesMax etcd's limit on one request, 1.5 MiB by default
     /// @param txnOpsMax etcd's limit on the operations of one transaction list, 128 by default
     /// @param requestTimeout how long a write or strict read may wait for a leader
-    /// @param watchProgressInterval how often a watch that asked for it hears how far it is
+    /// @param watchProgressInterval how often an idle watch with `progress_notify` is notified
     public record Limits(
             int requestBytesMax,
             int txnOpsMax,
             Duration requestTimeout,
             Duration watchProgressInterval) {}
 
-    /// What the store may take of the machine.
+    /// The resources that RocksDB may use.
     ///
-    /// @param blockCacheBytes blocks of files kept uncompressed, all families together
-    /// @param writeBufferBytes writes kept in memory before a flush, all families together
-    /// @param writeRateBytes bytes per second that flushes and merges write
-    /// @param backgroundJobs flushes and merges at one time
+    /// @param blockCacheBytes the cache of uncompressed blocks, for all column families
+    /// @param writeBufferBytes the memtables, for all column families
+    /// @param writeRateBytes bytes per second that flushes and compactions write
+    /// @param backgroundJobs concurrent flushes and compactions
     public record Storage(
             long blockCacheBytes, long writeBufferBytes, long writeRateBytes, int backgroundJobs) {}
 
-    /// @param certificate null without TLS, as `key`
+    /// @param certificate null without TLS, like `key`
     /// @param clientCa null if clients need no certificate
-    /// @param memberCa null if `clientCa` vouches for members too
-    /// @param revoked lists of revoked certificates
+    /// @param memberCa null if `clientCa` also signs the members' certificates
+    /// @param revoked a file of certificate revocation lists, or null
     /// @param hostRules a `pg_hba.conf`, or null
-    /// @param isHttpEncrypted whether the HTTP port speaks TLS only
-    /// @param isInsecure whether all this was left out on purpose
+    /// @param isHttpEncrypted whether the HTTP port uses TLS only
+    /// @param isInsecure whether the operator has accepted running without protection
     /// @param isTlsRequired whether other machines must use TLS
-    /// @param areMembersEncrypted whether this node calls others by TLS
+    /// @param areMembersEncrypted whether this node connects to other members by TLS
     public record Security(
             @Nullable Path certificate,
             @Nullable Path key,
@@ -141,7 +141,7 @@ public record NodeConfig(
                     areMembersEncrypted);
         }
 
-        /// Whether this address may hear only how the node is.
+        /// Returns whether a client at this address needs TLS for anything but health checks.
         public boolean isStranger(InetAddress address) {
             return certificate != null && isTlsRequired && !address.isLoopbackAddress();
         }

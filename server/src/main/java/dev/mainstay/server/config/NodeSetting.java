@@ -2,12 +2,12 @@ package dev.mainstay.server.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// One thing that can be set, and everything there is to know about it.
+/// The definition of one configuration setting.
 ///
 /// @param kind type, unit and range
-/// @param standard the value when it is not set; null when it must be set or follows from others
-/// @param shown the default for people
-/// @param meaning one sentence
+/// @param standard the default; null if the setting is required or derived from others
+/// @param shown the default as the documentation shows it
+/// @param meaning a one-sentence description
 public record NodeSetting(
         String key, SettingType kind, @Nullable String standard, String shown, String meaning) {
 

@@ -15,7 +15,7 @@ public final class NodeSettings {
     private static final long GIB = 1024 * MIB;
     private static final long TIB = 1024 * GIB;
 
-    /// Others are refused by the libraries that connect to them, such as those with an underscore.
+    /// The client libraries refuse other host names, such as those with an underscore.
     private static final SettingType HOST =
             new SettingType.Text(
                     "[A-Za-z0-9.-]+|[0-9A-Fa-f:.]+",
@@ -27,7 +27,7 @@ public final class NodeSettings {
 
     private NodeSettings() {}
 
-    /// Every setting by its key, in the order in which they are documented.
+    /// Returns all settings by key, in the order in which they are documented.
     public static Map<String, NodeSetting> all() {
         return ALL;
     }
@@ -175,7 +175,7 @@ public final class NodeSettings {
         return List.of(
                 of(
                         "log.segment_bytes",
-                        // The last one is read into memory at the start.
+                        // The last segment is read into memory at startup.
                         new SettingType.Bytes(64 * KIB, 128 * MIB),
                         "32 MiB",
                         "Size at which a file of the log is closed; the log is purged by files."),

@@ -9,7 +9,7 @@ import java.time.Duration;
 sealed interface SettingType {
 
     /// @param pattern what the whole value must match
-    /// @param range the same for people
+    /// @param range the pattern in words
     record Text(String pattern, String range) implements SettingType {}
 
     record Whole(long min, long max) implements SettingType {}
@@ -39,7 +39,7 @@ sealed interface SettingType {
         };
     }
 
-    /// The value at `key`: a [String], [Long] or [Duration] within the range.
+    /// Reads and validates the value at `key`: a [String], [Long] or [Duration].
     default Object read(Config config, String key) throws BadConfig {
         try {
             return switch (this) {

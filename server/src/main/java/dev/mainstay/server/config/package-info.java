@@ -1,4 +1,5 @@
-/// A node's configuration: read once, validated once, immutable.
+/// A node's configuration: read once, validated once, immutable. [NodeSettings] lists the settings,
+/// and [ConfigLoader] turns a file into a [NodeConfig].
 @NullMarked
 package dev.mainstay.server.config;
 

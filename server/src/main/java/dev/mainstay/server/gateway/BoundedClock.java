@@ -3,9 +3,9 @@ package dev.mainstay.server.gateway;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The wall clock, as far as it can be believed: what is forgotten by age must not go all at once
-/// because a host began with its clock ahead. Since the state was seen first, no more time has
-/// passed for it than for this process. Confined to its owner.
+/// The wall clock, capped so that a host whose clock is ahead does not expire all history at once.
+/// The time is never later than the first state's commit time plus the time that this process has
+/// run since. Not thread-safe.
 final class BoundedClock {
 
     private final LongSupplier nanoTime;
@@ -16,7 +16,9 @@ final class BoundedClock {
         this.nanoTime = nanoTime;
     }
 
-    /// @param stateMicros when the state changed last, by its leader's clock; 0 if it never did
+    /// Returns the capped time.
+    ///
+    /// @param stateMicros when the state last changed, by its leader's clock; 0 if it never did
     long now(long wallMicros, long stateMicros) {
         long nanos = nanoTime.getAsLong();
         if (firstMicros == 0) {

@@ -9,13 +9,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Whether this node has what it knew to be committed when it started, or became a member. Before,
-/// a new member shows a database that is empty or half fetched, which would be a wrong answer and
-/// not an old one. Any thread.
+/// Decides when a starting node may serve: once it has applied everything that it knew to be
+/// committed when it started or joined. Before that, a new member's database is empty or half
+/// fetched, so a read would be wrong rather than stale. Any thread.
 ///
-/// After a loss of all nodes a member knows little to be committed until there is a leader: it
-/// waits for the first proof that it is new enough, but not for ever, since a member without a
-/// majority is still good for reading.
+/// After all nodes were down, a member knows of few commits until there is a leader. So it also
+/// waits for the first proof of freshness, but only for 15 seconds, because a member without a
+/// majority can still serve reads.
 final class CatchUpCheck {
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -26,13 +26,13 @@ final class CatchUpCheck {
     private final LongSupplier nanoTime;
     private final long begin;
 
-    /// What had to be applied when this node was first seen to be a member. Volatile, like the
-    /// other: whoever looks may set it, to nearly the same.
+    /// The committed index when this node was first seen to be a member. Volatile, like the next
+    /// field: any caller may set it, to nearly the same value.
     private volatile @Nullable LogIndex goal;
 
     private volatile boolean isOver;
 
-    /// @param isProven whether this node was proven to be new since it started
+    /// @param isProven whether this node was proven fresh since it started
     CatchUpCheck(
             Supplier<MemberStatus> standing,
             Supplier<Membership> membership,
@@ -45,7 +45,7 @@ final class CatchUpCheck {
         begin = nanoTime.getAsLong();
     }
 
-    /// Once it is true, it stays so.
+    /// Returns whether this node has caught up. Once true, it stays true.
     boolean isOver() {
         if (!isOver) {
             var now = standing.get();

@@ -7,18 +7,19 @@ import dev.mainstay.statemachine.command.KvOp;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.List;
 
-/// What each command does to the space on disk. What lets the state grow is refused while the disk
-/// is nearly full, as etcd does under its alarm NOSPACE.
+/// Classifies commands by their effect on disk space. Commands that grow the state are refused
+/// while the disk is nearly full, as under etcd's NOSPACE alarm.
 public final class CommandFootprints {
 
-    /// Of keys and values on a lease whose expiry takes next to nothing.
+    /// A lease whose keys and values are this small needs almost no space to expire.
     private static final long SMALL_LEASE_BYTES = 1 << 10;
 
     private CommandFootprints() {}
 
-    /// The expiry of a small lease is taken as long as anything is, so that a dead holder's lock
-    /// passes on. That of a large one copies its values to the history, like any delete, and must
-    /// leave the room that it takes to let history go. May wait for the disk.
+    /// Classifies the expiry of a lease. A small lease may expire as long as any command is
+    /// accepted, so that a dead client's lock is released. A large lease copies its values to the
+    /// history like any delete, and must leave the space that is needed to drop history. May block
+    /// on the disk.
     static Footprint ofExpiry(Store store, long lease) {
         try (var view = store.openReadView()) {
             long bytes = 0;
@@ -36,7 +37,7 @@ public final class CommandFootprints {
     public static Footprint of(Command command) {
         return switch (command) {
             case Command.KvTxn txn -> of(puts(txn.success()) || puts(txn.failure()));
-            // What its parts put was let in with them.
+            // A staged transaction is judged by its own writes: its parts were already admitted.
             case Command.Commit commit when commit.writes().isEmpty() && commit.parts() == 0 ->
                     Footprint.FREES;
             case Command.Commit commit -> of(adds(commit.writes()));
@@ -59,8 +60,8 @@ public final class CommandFootprints {
         return puts ? Footprint.GROWS : Footprint.DELETES;
     }
 
-    /// No table can be dropped without rows of the catalog. They count where more objects are named
-    /// than names given up.
+    /// Returns whether writes add data. Even DROP TABLE writes catalog rows, so catalog writes
+    /// count only if they add more names than they remove.
     private static boolean adds(List<Command.Write> writes) {
         int named = 0;
         for (var write : writes) {

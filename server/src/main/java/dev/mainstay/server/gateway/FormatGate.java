@@ -43,20 +43,20 @@ public final class FormatGate {
         this.gateway = gateway;
     }
 
-    /// Whether every member knows the feature, as far as this node has applied the log. Once true,
-    /// the answer stays true.
+    /// Returns whether every member knows the feature, as far as this node has applied the log.
+    /// Once true, it stays true.
     public boolean allows(Feature feature) {
         return known >= feature.format() || inUse() >= feature.format();
     }
 
-    /// The group's format.
+    /// Returns the group's format.
     public int inUse() {
         int format = parse(setting(gateway.store(), GROUP));
         known = format;
         return format;
     }
 
-    /// Why this build must not serve the store's data; null if it may.
+    /// Returns why this build must not serve the store's data; null if it may.
     public static @Nullable String refusal(Store store) {
         int format = parse(setting(store, GROUP));
         return format <= Feature.NEWEST_FORMAT
@@ -65,8 +65,8 @@ public final class FormatGate {
                         .formatted(format, Feature.NEWEST_FORMAT);
     }
 
-    /// Publishes this member's format, and on the leader raises the group's. To be called now and
-    /// then, by one thread that may block.
+    /// Publishes this member's format, and on the leader raises the group's. Called periodically by
+    /// one thread, which may block.
     ///
     /// @param runningFormat asks a member for the newest format that its running build reads; 0 if
     ///   the member does not answer

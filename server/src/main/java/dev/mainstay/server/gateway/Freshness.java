@@ -10,12 +10,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// How old this node's state can be at most, proven on one clock: everything committed before the
-/// moment at which a read index was asked for is here once that index is applied.
+/// Keeps an upper bound on the staleness of this node's state, using only the local clock. The
+/// proof: once a read index is applied, this node has everything that was committed before the
+/// index was requested.
 ///
-/// A proof costs a round over the members, so it is renewed every interval only for a while after
-/// somebody wanted it. Otherwise [#renew] alone does, and a bounded read that finds the proof too
-/// old makes one of its own ([ReadBarriers#whenFresh]). Any thread.
+/// A proof costs a round trip to a majority, so it is renewed at every interval only for a few
+/// seconds after a bounded read. Otherwise only explicit calls of [#renew] refresh it, and a
+/// bounded read that finds it too old gets its own ([ReadBarriers#whenFresh]). Any thread.
 final class Freshness {
 
     private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -25,7 +26,7 @@ final class Freshness {
     private final IdleAwareTimer pulse;
     private final AtomicBoolean isAsking = new AtomicBoolean();
 
-    /// The latest moment of which that was proven; [Long#MIN_VALUE] for never.
+    /// The time of the latest proof; [Long#MIN_VALUE] if there is none.
     private final AtomicLong provenAt = new AtomicLong(Long.MIN_VALUE);
 
     /// Volatile: written by readers, read by the timer.
@@ -41,7 +42,7 @@ final class Freshness {
         this.pulse = new IdleAwareTimer(timer, interval.toMillis(), this::renewWhileWanted);
     }
 
-    /// Somebody reads by it.
+    /// Notes that a read uses the proof, which keeps it renewed.
     void wanted() {
         wantedAt = System.nanoTime();
         pulse.wake();
@@ -52,7 +53,7 @@ final class Freshness {
         return System.nanoTime() - wantedAt < WANTED_NANOS;
     }
 
-    /// Asks for a new proof, unless the last question is still open.
+    /// Requests a new proof, unless a request is already in flight.
     void renew() {
         if (!isAsking.compareAndSet(false, true)) {
             return;

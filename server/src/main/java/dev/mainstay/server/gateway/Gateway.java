@@ -12,51 +12,52 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/// One database as the front doors of this node see it.
+/// The interface through which this node's APIs (SQL, etcd, HTTP) read and write the replicated
+/// database.
 ///
 /// Deadlines are values of [System#nanoTime].
 public interface Gateway {
 
-    /// A fresh transaction id of this node.
+    /// Returns a new transaction id of this node.
     TxnId newId();
 
-    /// The revision to send along with a first attempt.
+    /// Returns the revision to use as `Command.since` in a new command.
     long since();
 
-    /// Carries out `command`, wherever the leader is, and answers from this node's own apply: the
-    /// next read here contains it. Lost leaders and full queues are tried again under the same id
-    /// until the deadline. `done` hears exactly once, on the event loop.
+    /// Replicates `command` through the leader, and completes when this node has applied it, so the
+    /// next local read sees it. After a lost leader or a full queue, the command is retried under
+    /// the same id until the deadline. `done` is called exactly once, on the event loop.
     void write(Command command, long deadline, Consumer<Outcome> done);
 
-    /// As [#write], but if this member leads `placed` hears, on any thread, each time that the
-    /// command has got a place in its log; see [dev.mainstay.consensus.ReplicatedLog#proposeEarly].
+    /// Like [#write], but if this member leads, `appended` also runs, on any thread, each time that
+    /// the command is appended to its log; see [dev.mainstay.consensus.ReplicatedLog#proposeEarly].
     default void writeEarly(
             Command command, long deadline, Runnable placed, Consumer<Outcome> done) {
         write(command, deadline, done);
     }
 
-    /// Writes are refused at once if those that wait here would take more than this with them.
+    /// Limits the total size of the commands pending on this node. A write beyond it is refused.
     default void limitInflightBytes(long most) {}
 
-    /// If this member leads, has the others read what `command` will walk over, see [ReadAhead].
-    /// Runs `done` when they have, or `atMost` has passed; any thread.
+    /// If this member leads, asks the others to prefetch the ranges that `command` will scan, see
+    /// [ReadAhead]. Runs `done` on any thread when they have, or after `atMost`.
     default void readAheadElsewhere(Command command, Duration atMost, Runnable done) {
         done.run();
     }
 
-    /// Calls `ready` on the event loop once this node's store contains everything that was
-    /// acknowledged, to anyone, before this call. Open views and read only then.
+    /// Calls `ready` on the event loop once this node's store contains every write that any node
+    /// acknowledged before this call. Open the view only then.
     void whenStrict(long deadline, Consumer<Readiness> ready);
 
     /// Calls `ready` on the event loop once this node's store contains `revision`.
     void whenAtRevision(long revision, long deadline, Consumer<Readiness> ready);
 
-    /// The state of now. Ask anew for each use: an installed checkpoint brings another store.
+    /// Returns the current store. Do not cache it: installing a checkpoint replaces it.
     Store store();
 
     Feed feed();
 
-    /// How this node's member stands; as fresh as this member's own knowledge.
+    /// Returns this member's role, term and indexes, as far as it knows them itself.
     MemberStatus standing();
 
     /// See [dev.mainstay.consensus.ReplicatedLog#leadingTerm].
@@ -77,11 +78,10 @@ public interface Gateway {
 
     Membership membership();
 
-    /// The number of the group, constant for its life; never 0.
+    /// Returns the group's number, which never changes and is never 0.
     long clusterId();
 
-    /// At most this much time has passed since the state of this node was the newest; -1 when this
-    /// node has not been proven fresh yet.
+    /// Returns an upper bound on the staleness of this node's state; -1 before the first proof.
     long stalenessMillis();
 
     /// Calls `ready` on the event loop once [#stalenessMillis] is at most `millis`.
@@ -91,16 +91,16 @@ public interface Gateway {
 
     Members members();
 
-    /// Whether writes are refused on this node because its disk is nearly full.
+    /// Returns whether this node refuses writes because its disk is nearly full.
     boolean isDiskFull();
 
-    /// Whether this node has started and still lacks what the others had then; see [CatchUpCheck].
+    /// Returns whether this node is still catching up after its start, see [CatchUpCheck].
     default boolean isStarting() {
         return false;
     }
 
-    /// Whether this member is known to hold something else than the others: then its front doors
-    /// serve nobody. Its own commands and the log go on, or it could not be mended.
+    /// Returns whether this member's data is known to differ from the majority's. It then serves no
+    /// clients; its own commands and its log continue, because the repair needs them.
     default boolean isDeviant() {
         return false;
     }
@@ -110,7 +110,7 @@ public interface Gateway {
         return false;
     }
 
-    /// For whoever compares the members.
+    /// Sets the result of the digest check.
     default void setDeviant(boolean isDeviant) {
         throw new UnsupportedOperationException("there is nobody to compare with");
     }
@@ -120,9 +120,9 @@ public interface Gateway {
         return new RecentTimes();
     }
 
-    /// The one thread that answers gRPC calls. Nothing on it may block.
+    /// Returns the one thread that answers gRPC calls. Nothing on it may block.
     Executor eventLoop();
 
-    /// Threads for work that may block or take long.
+    /// Returns the threads for work that may block or take long.
     Executor storageThreads();
 }

@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a gateway does by itself: again and again, or later. Any thread.
+/// Runs the gateway's periodic and deferred tasks. Any thread.
 ///
-/// A timer that throws would never run again, so whatever fails here ends the process.
+/// A periodic task that throws would never run again, so any failure here halts the process.
 final class GatewayScheduler {
 
     private static final Logger LOG = LoggerFactory.getLogger(GatewayScheduler.class);
@@ -20,7 +20,7 @@ final class GatewayScheduler {
     private final GroupGateway.Threads threads;
     private final Consumer<String> fatal;
 
-    /// Guarded by itself, as `hasBegun`: what came before [#begin].
+    /// The tasks submitted before [#begin]. Guarded by itself, like `hasBegun`.
     private final List<Runnable> early = new ArrayList<>();
 
     private boolean hasBegun;
@@ -32,7 +32,7 @@ final class GatewayScheduler {
         this.fatal = fatal;
     }
 
-    /// Runs on the timer, but not before [#begin]: everything that it touches is there then.
+    /// Runs a task on the timer, but not before [#begin], when the gateway is fully wired.
     void later(Runnable run) {
         var guarded = guarded(run);
         synchronized (early) {
@@ -61,7 +61,7 @@ final class GatewayScheduler {
                                 guarded(run), millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    /// Runs on the timer while `goesOn`, from each time that it is woken.
+    /// Returns a timer that, once woken, runs the task periodically while `continues` is true.
     IdleAwareTimer pulse(long millis, Runnable run, BooleanSupplier goesOn) {
         var guarded = guarded(run);
         return new IdleAwareTimer(
@@ -73,7 +73,7 @@ final class GatewayScheduler {
                 });
     }
 
-    /// On a storage thread; not this time if too many reads wait for one.
+    /// Runs a task on a storage thread, or skips it if their queue is full.
     void whenFree(Runnable run) {
         try {
             threads.storage().execute(guarded(run));
@@ -82,7 +82,7 @@ final class GatewayScheduler {
         }
     }
 
-    /// The same, unless the gateway has been stopped.
+    /// Wraps a task so that it is skipped after [#stop], and its failure halts the process.
     Runnable guarded(Runnable run) {
         return () -> {
             try {
@@ -98,7 +98,6 @@ final class GatewayScheduler {
         };
     }
 
-    /// Nothing runs any more.
     void stop() {
         isStopping = true;
     }

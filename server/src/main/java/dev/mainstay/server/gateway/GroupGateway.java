@@ -31,11 +31,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The gateway of one group.
+/// The [Gateway] of one Raft group.
 ///
-/// Put together in two steps, since log, state machine and gateway call each other: what the log
-/// and the state machine call ([#awaited], [#leaseListener] and [#listener]) works from the
-/// beginning, the rest after [#start].
+/// It is built in two steps, because the log, the state machine and the gateway call each other.
+/// [#awaited], [#leaseListener] and [#listener] work from construction, everything else after
+/// [#start].
 public final class GroupGateway implements Gateway {
 
     private static final long RETRY_MILLIS = 10;
@@ -45,8 +45,8 @@ public final class GroupGateway implements Gateway {
     private static final long INCARNATION_AGAIN_MILLIS = 1_000;
     private static final int FRESHNESS_AT_REST = 10;
 
-    /// @param freshness how often a node proves how fresh it is, while somebody asks
-    /// @param requestTimeout how long the gateway's own commands may take
+    /// @param freshness how often the node proves its freshness while bounded reads arrive
+    /// @param requestTimeout the timeout of the gateway's own commands
     public record Settings(
             long clusterId,
             String version,
@@ -54,16 +54,16 @@ public final class GroupGateway implements Gateway {
             Duration requestTimeout,
             Kept kept) {}
 
-    /// How much of the past is kept.
+    /// How long old versions and command outcomes are kept.
     ///
-    /// @param historyBytes bound on old versions, 0 = none
-    /// @param outcomes bound on the number of stored outcomes
+    /// @param historyBytes the size limit of old versions; 0 for none
+    /// @param outcomes the limit on the number of stored outcomes
     public record Kept(Duration history, long historyBytes, Duration outcome, long outcomes) {}
 
     /// The threads of the node.
     public record Threads(Executor eventLoop, Executor storage, ScheduledExecutorService timer) {}
 
-    /// What the gateway needs from the rest of the node; it exists only after the gateway.
+    /// The parts of the node that the gateway needs, which are created after it.
     public record Dependencies(
             ReplicatedLog log,
             GroupStateMachine machine,
@@ -87,13 +87,13 @@ public final class GroupGateway implements Gateway {
     private final GatewayScheduler timetable;
     private final LogListener listener;
 
-    /// Volatile: set once by [#start], before any front door opens.
+    /// Volatile: set once by [#start], before any port opens.
     private volatile @Nullable Parts parts;
 
-    /// Volatile: written by whoever compares the members.
+    /// Volatile: written by the digest check.
     private volatile boolean isDeviant;
 
-    /// @param fatal ends the process with this as its last line
+    /// @param fatal halts the process with a message
     public GroupGateway(Settings settings, Threads threads, Consumer<String> fatal) {
         this.settings = settings;
         this.threads = threads;
@@ -116,7 +116,7 @@ public final class GroupGateway implements Gateway {
         return clock;
     }
 
-    /// Begins to serve.
+    /// Completes the wiring and starts the periodic tasks.
     public void start(Dependencies dependencies) {
         var log = dependencies.log;
         var leases =
@@ -135,7 +135,7 @@ public final class GroupGateway implements Gateway {
                         dependencies.machine::store,
                         this::putSetting,
                         new GroupMembers.Self(settings.version, dependencies.isDiskFull));
-        // On the event loop, like all other reads: rounds are then sent by one thread.
+        // On the event loop, like all other reads, so that one thread sends all read index rounds.
         var freshness =
                 new Freshness(
                         done -> threads.eventLoop.execute(() -> log.readIndex(done)),
@@ -187,7 +187,7 @@ public final class GroupGateway implements Gateway {
         }
     }
 
-    /// Timers that sleep while no command waits.
+    /// The retry and deadline timers, which sleep while no command is pending.
     private final class CallsWatch implements PendingCommands.Watch {
 
         private final IdleAwareTimer retries =
@@ -228,7 +228,7 @@ public final class GroupGateway implements Gateway {
                             && result.verdict() instanceof Verdict.Started(int number, _)) {
                         ids.incarnationIs(number);
                     } else if (!timetable.isStopping()) {
-                        // Not at once: a full disk, say, refuses without any delay.
+                        // Retry after a pause: a full disk, for example, refuses at once.
                         var _ =
                                 threads.timer.schedule(
                                         timetable.guarded(() -> askForIncarnation(self)),
@@ -305,7 +305,7 @@ public final class GroupGateway implements Gateway {
         var answer = new ArrayBlockingQueue<Outcome>(1);
         write(new PutSetting(ids.next(), since(), name, value, null), deadline, answer::add);
         var outcome = answer.take();
-        // An id may have expired on its way, if this member is far behind.
+        // The id may have expired on the way, if this member is far behind.
         boolean isStored =
                 outcome instanceof Outcome.Applied(_, _, var result)
                         && result.verdict() instanceof Verdict.Done;
@@ -379,7 +379,7 @@ public final class GroupGateway implements Gateway {
         if (!parts().dependencies.log.isCutOff()) {
             return false;
         }
-        // It may have heard of another leader since the log looked last.
+        // This node may have heard of another leader since the log last checked.
         var now = standing();
         return now.isLeader() || now.leader() == null;
     }
@@ -414,12 +414,12 @@ public final class GroupGateway implements Gateway {
         calls.limitBytes(most);
     }
 
-    /// Commands whose clients wait.
+    /// Returns the number of pending commands.
     public int waitingCalls() {
         return calls.size();
     }
 
-    /// Figures for monitoring, by name.
+    /// Returns the gateway's metrics by name.
     public Map<String, Long> gauges() {
         return Map.of(
                 "waiting_calls",
@@ -438,12 +438,12 @@ public final class GroupGateway implements Gateway {
                 isDiskFull() ? 1L : 0L);
     }
 
-    /// No more timers, no more retries.
+    /// Stops all timers and retries.
     public void stop() {
         timetable.stop();
     }
 
-    /// A command goes into the own log if this member leads, else to the leader.
+    /// Proposes a command to the local log if this member leads, else forwards it to the leader.
     private record LogOrLeader(
             MemberId self, ReplicatedLog log, Leadership leadership, PeerCalls remote)
             implements PendingCommands.Route {

@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-/// Keepalives and expiry. The leader answers from its clock, the others ask the leader.
+/// Handles lease keepalives and expiry. The leader uses its [LeaseClock]; other members ask the
+/// leader.
 public final class GroupLeases implements Leases {
 
     private static final int EXPIRIES_PER_TICK_MAX = 500;
@@ -29,7 +30,7 @@ public final class GroupLeases implements Leases {
     private final PeerCalls remote;
     private final Timers timers;
 
-    /// What these need of the node to wait and to answer.
+    /// The threads for retries and for responses.
     record Timers(ScheduledExecutorService timer, Executor eventLoop) {}
 
     GroupLeases(
@@ -96,11 +97,11 @@ public final class GroupLeases implements Leases {
                         TimeUnit.MILLISECONDS);
     }
 
-    /// Answers on the leader, for itself and for other nodes; never forwards. `done` hears once, on
-    /// any thread.
+    /// Reads or renews a lease on the leader, for a local or remote client; never forwards. `done`
+    /// is called once, on any thread.
     public void askHere(long lease, boolean renews, long deadline, Consumer<Answer> done) {
-        // Only a round that begins after the question came proves that no other leader can have
-        // let the lease expire meanwhile.
+        // Only a read index round that begins after the request proves that no other leader has
+        // expired the lease meanwhile.
         log.readIndexHere(answer -> {
             switch (answer) {
                 case ReadIndex.NoLeader(var reason) -> done.accept(new Answer.NoLeader(reason));
@@ -128,7 +129,7 @@ public final class GroupLeases implements Leases {
                     done.accept(new Answer.Alive(granted, remaining));
             case Reading.Missing() -> done.accept(new Answer.NotFound());
             case Reading.Expiring() -> {
-                // Its end may be in the log: no promise until that is decided.
+                // The expiry may already be in the log, so wait until it is decided.
                 if (deadline - System.nanoTime() < 0) {
                     done.accept(new Answer.NoLeader("the lease's end is being decided"));
                 } else {
@@ -142,7 +143,7 @@ public final class GroupLeases implements Leases {
         }
     }
 
-    /// Proposes the end of the leases that are due. Any thread on which `footprints` may run.
+    /// Proposes the expiry of the leases that are due. Any thread on which `footprints` may run.
     void expire(TxnIds ids, LongSupplier since, LongFunction<Footprint> footprints) {
         var due = clock.takeDue(System.nanoTime(), EXPIRIES_PER_TICK_MAX);
         for (long lease : due.leases()) {
@@ -152,8 +153,8 @@ public final class GroupLeases implements Leases {
                     CommandCodec.encode(command),
                     footprints.apply(lease),
                     lost -> {
-                        // It is neither proposed again under this id nor forwarded. If nobody knows
-                        // what became of it, the term is over, and this clock with it.
+                        // An expiry is neither retried under this id nor forwarded. If its outcome
+                        // is unknown, the term is over and the clock is reset anyway.
                         if (lost instanceof ProposalFailure.Refused) {
                             clock.expiryRefused(due.term(), lease);
                         }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a gateway does when its log tells of leaders, members and failures. Called on the log's
-/// threads, also before the gateway has started: what needs the rest of the node runs later, on the
-/// timer.
+/// Reacts to the log's events: changes of leader, changes of members, and failures. Called on the
+/// log's threads, even before the gateway has started, so work that needs the rest of the node is
+/// deferred to the timer.
 final class GroupListener implements LogListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupListener.class);
@@ -25,8 +25,8 @@ final class GroupListener implements LogListener {
     private final Supplier<GroupGateway.Dependencies> node;
     private final Consumer<String> fatal;
 
-    /// @param node may be asked once `timetable` has begun
-    /// @param fatal ends the process with this as its last line
+    /// @param node available once `scheduler` has begun
+    /// @param fatal halts the process with a message
     GroupListener(
             Leadership leadership,
             PendingCommands calls,
@@ -60,7 +60,7 @@ final class GroupListener implements LogListener {
                 return;
             }
             clock.lead(term);
-            // There may be a million: writes need not wait for them.
+            // There may be a million leases, and writes need not wait for them.
             Thread.ofPlatform()
                     .daemon()
                     .name("leases")
@@ -107,7 +107,8 @@ final class GroupListener implements LogListener {
         fatal.accept(reason + ": " + told(cause));
     }
 
-    /// With what is behind it: "failed to flush" alone does not say that the disk is broken.
+    /// Returns a failure's message with its causes: "failed to flush" alone does not say that the
+    /// disk is broken.
     private static String told(Throwable failure) {
         var why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         var cause = failure.getCause();

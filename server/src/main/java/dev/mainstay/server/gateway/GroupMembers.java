@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The group's members: the voters and replicas as the log has them, and announced ones
-/// ([MemberAnnouncements]).
+/// Implements [Members] over the log's voters and replicas, and the [MemberAnnouncements].
 public final class GroupMembers implements Members {
 
     private static final String DOWN = "down";
@@ -41,7 +40,7 @@ public final class GroupMembers implements Members {
 
     private static final Duration UPDATE_TIMEOUT = Duration.ofSeconds(10);
 
-    /// What this member says of itself beside its standing.
+    /// What this member reports about itself besides its Raft status.
     record Self(String version, BooleanSupplier isDiskFull) {}
 
     private final ReplicatedLog log;
@@ -82,7 +81,7 @@ public final class GroupMembers implements Members {
                             membership.isReplica(member.id())));
         }
         for (var announced : announcements.all()) {
-            // One that has just joined may still be announced too, for a moment.
+            // A member that has just joined may still be announced for a moment.
             if (members.stream().noneMatch(m -> m.number() == announced.number())) {
                 members.add(announced);
             }
@@ -138,7 +137,7 @@ public final class GroupMembers implements Members {
         return reports;
     }
 
-    /// A replica knows only that it follows.
+    /// Returns the role to show. A replica reports itself as a follower.
     private static String role(Membership membership, Member member, Report report) {
         boolean isReplica = membership.isReplica(member.id()) && report.role().equals(FOLLOWER);
         return isReplica ? "replica" : report.role();
@@ -153,7 +152,7 @@ public final class GroupMembers implements Members {
         }
     }
 
-    /// What this member says of itself.
+    /// Returns this member's own report.
     public Report own() {
         return own(log.standing());
     }
@@ -199,14 +198,15 @@ public final class GroupMembers implements Members {
                 announcements.forget(remove.number());
             }
         } catch (LogOperationException e) {
-            // The change is made. While it is a voter the announcement shows nowhere, and when it
-            // is removed it is tried again.
+            // The change has succeeded. A leftover announcement is hidden while the member exists,
+            // and its deletion is retried when the member is removed.
             LOG.warn("the announcement of a member stays: {}", e.getMessage());
         }
     }
 
-    /// Once a removal is in the log, those that stay need a majority of their own even to undo it.
-    /// One that has just started may need a moment to be reached.
+    /// Refuses a removal unless a majority of the remaining voters answers: once the removal is in
+    /// the log, they need that majority even to undo it. Retries briefly, because a member that has
+    /// just started may not be reachable yet.
     private void requireMajorityWithout(MemberId gone)
             throws LogOperationException, InterruptedException {
         long end = System.nanoTime() + ANSWER.toNanos();
@@ -241,7 +241,7 @@ public final class GroupMembers implements Members {
         }
     }
 
-    /// As [#change], only on the leader: what members ask of each other.
+    /// Like [#change], but runs on the leader and never forwards.
     public void changeHere(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException {
         if (add == null || remove != null) {
@@ -259,7 +259,7 @@ public final class GroupMembers implements Members {
         }
     }
 
-    /// What was announced is committed, and may not have been applied here yet.
+    /// Waits until this member has applied `committed`, and so knows all committed announcements.
     private void awaitApplied(LogIndex committed, Duration timeout)
             throws LogOperationException, InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
@@ -331,8 +331,8 @@ public final class GroupMembers implements Members {
                         known.grpcAddress(),
                         raftAddress,
                         known.httpAddress());
-        // In one change, or it would be a member already. Also to the address that it has: an
-        // earlier change to it may have broken off half-way.
+        // Remove and add in one change, because an add alone fails for an existing member. Do so
+        // even if the address is unchanged: an earlier update may have stopped halfway.
         change(moved, moved.id(), UPDATE_TIMEOUT);
     }
 

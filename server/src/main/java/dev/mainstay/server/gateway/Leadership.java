@@ -6,7 +6,8 @@ import dev.mainstay.consensus.Membership;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Who leads, as this node last heard. Written by the log's callbacks, read by every call.
+/// This node's latest knowledge of the leader and the members. Written by the log's callbacks, read
+/// by every request.
 final class Leadership {
 
     private record View(boolean leads, long term, @Nullable MemberId leader, Membership members) {}
@@ -17,7 +18,7 @@ final class Leadership {
         return view.leads;
     }
 
-    /// The term in which this node leads, or 0.
+    /// Returns the term in which this node leads, or 0.
     long leadingTerm() {
         var now = view;
         return now.leads ? now.term : 0;

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
-/// The deadlines of all leases, on the leader's monotonic clock.
+/// The deadlines of all leases, on the leader's monotonic clock, like etcd's lessor.
 ///
-/// A new leader gives every lease its full time: never early, late by at most one time to live and
-/// an election per leader change. Any thread.
+/// A new leader restarts every lease with its full time to live. So a lease never expires early,
+/// and each change of leader delays it by at most one time to live plus the election. Any thread.
 final class LeaseClock implements LeaseListener {
 
-    /// Entries looked at under the lock at a time: the apply thread waits for it.
+    /// How many entries are handled per hold of the lock, for which the apply thread waits.
     private static final int PORTION = 1_000;
 
     private static final class Deadline {
@@ -31,7 +31,8 @@ final class LeaseClock implements LeaseListener {
         /// When the lease ends; each keep-alive moves it.
         long at;
 
-        /// Its place in [#queue], not behind `at` while it runs: a keep-alive need not move it.
+        /// The sort key in [#queue]. It may be earlier than `at`, so a keepalive need not reorder
+        /// the queue.
         long lookAt;
 
         boolean isExpiring;
@@ -43,24 +44,24 @@ final class LeaseClock implements LeaseListener {
             lookAt = at;
         }
 
-        /// Whole seconds that surely remain, as etcd counts: 0 in the last one.
+        /// Returns the whole seconds that remain, rounded down as in etcd.
         long remainingSeconds(long now) {
             return Math.max(0, TimeUnit.NANOSECONDS.toSeconds(at - now));
         }
 
-        /// Nanosecond clocks may turn over between two deadlines.
+        /// Compares by difference, because the nanosecond clock may wrap around.
         static int compare(Deadline one, Deadline other) {
             int order = Long.signum(one.lookAt - other.lookAt);
             return order == 0 ? Long.compare(one.lease, other.lease) : order;
         }
     }
 
-    /// What the clock says of one lease.
+    /// The state of one lease.
     sealed interface Reading {
 
         record Running(long grantedSeconds, long remainingSeconds) implements Reading {}
 
-        /// Its expiry is proposed, and not decided yet.
+        /// The lease's expiry is proposed but not yet decided.
         record Expiring() implements Reading {}
 
         record Missing() implements Reading {}
@@ -72,7 +73,7 @@ final class LeaseClock implements LeaseListener {
     /// Guarded by `lock`; empty while this node does not lead.
     private final Map<Long, Deadline> deadlines = new HashMap<>();
 
-    /// Guarded by `lock`: the deadlines that are not expiring, by when to look at them.
+    /// Guarded by `lock`: the deadlines that are not expiring, ordered by `checkAt`.
     private final TreeSet<Deadline> queue = new TreeSet<>(Deadline::compare);
 
     /// Guarded by `lock`: the term in which this node leads, or 0.
@@ -81,7 +82,7 @@ final class LeaseClock implements LeaseListener {
     /// Guarded by `lock`: between [#lead] and [#load].
     private boolean isLoading;
 
-    /// Guarded by `lock`: what is being loaded may still hold these.
+    /// Guarded by `lock`: leases that have ended, but may still be in the list being loaded.
     private final Set<Long> endedWhileLoading = new HashSet<>();
 
     LeaseClock() {
@@ -92,8 +93,7 @@ final class LeaseClock implements LeaseListener {
         this.nanos = nanos;
     }
 
-    /// This node leads in `newTerm`: what is granted and ended is noted from now on. [#load]
-    /// follows.
+    /// Starts tracking grants and ends, because this node leads in `newTerm`. [#load] must follow.
     void lead(long newTerm) {
         lock.lock();
         try {
@@ -105,8 +105,8 @@ final class LeaseClock implements LeaseListener {
         }
     }
 
-    /// Starts the clocks of `leases`, read after [#lead] from a state that contains everything
-    /// committed in earlier terms. Keep-alives of those that have a clock are answered meanwhile.
+    /// Starts the clocks of `leases`, which were read after [#lead] from a state with all commits
+    /// of earlier terms. Meanwhile, leases that already have a clock can be renewed.
     void load(long ofTerm, List<LeaseState> leases, long now) {
         for (int from = 0; from < leases.size(); from += PORTION) {
             var portion = leases.subList(from, Math.min(leases.size(), from + PORTION));
@@ -194,7 +194,8 @@ final class LeaseClock implements LeaseListener {
         }
     }
 
-    /// Empty when this node does not lead. With `renews`, a running lease gets its full time.
+    /// Returns a lease's state; empty if this node does not lead or has not loaded the lease yet.
+    /// With `renews`, a running lease gets its full time again.
     Optional<Reading> read(long lease, boolean renews) {
         long now = nanos.getAsLong();
         lock.lock();
@@ -220,7 +221,8 @@ final class LeaseClock implements LeaseListener {
 
     record Due(long term, List<Long> leases) {}
 
-    /// The leases whose time is over, marked as expiring: the caller proposes their end.
+    /// Returns the leases that are due, and marks them as expiring. The caller proposes their
+    /// expiry.
     Due takeDue(long now, int atMost) {
         var due = new Due(term(), new ArrayList<>());
         boolean mayBeMore = true;
@@ -262,7 +264,7 @@ final class LeaseClock implements LeaseListener {
         }
     }
 
-    /// The same leases, those first that end first; as they are where this node does not lead.
+    /// Sorts leases by deadline; leaves the order unchanged if this node does not lead.
     List<Long> soonestFirst(List<Long> leases) {
         long now = nanos.getAsLong();
         var left = new HashMap<Long, Long>();
@@ -283,14 +285,14 @@ final class LeaseClock implements LeaseListener {
         return sorted;
     }
 
-    /// The proposal to end `lease` is certainly not in the log: it lives on, and is due again.
+    /// Makes a lease due again, because the proposal of its expiry is certainly not in the log.
     void expiryRefused(long ofTerm, long lease) {
         lock.lock();
         try {
             var deadline = deadlines.get(lease);
             if (term == ofTerm && deadline != null) {
                 deadline.isExpiring = false;
-                // Behind those that are due by now: their ends may be taken.
+                // Queue it behind the leases that are already due, whose expiry may be accepted.
                 deadline.lookAt = nanos.getAsLong();
                 queue.add(deadline);
             }

@@ -3,18 +3,18 @@ package dev.mainstay.server.gateway;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// The leases' clocks. They run on the leader; any node may be asked. Granting and revoking are
-/// commands ([Gateway#write]).
+/// Renews leases and reads their remaining time. The clocks run on the leader, but any node may be
+/// asked. Granting and revoking are commands ([Gateway#write]).
 public interface Leases {
 
-    /// Starts the lease's time anew. `done` hears once, on the event loop.
+    /// Restarts the lease's time to live. `done` is called once, on the event loop.
     void keepAlive(long lease, long deadline, Consumer<Answer> done);
 
-    /// Looks without renewing. `done` hears once, on the event loop.
+    /// Reads the remaining time without renewing. `done` is called once, on the event loop.
     void timeToLive(long lease, long deadline, Consumer<Answer> done);
 
-    /// The same leases, those first that end first, as etcd lists them. Only the leader knows: on
-    /// other nodes their order stays.
+    /// Sorts leases by deadline, as etcd lists them. Only the leader knows the deadlines; other
+    /// nodes leave the order unchanged.
     List<Long> soonestFirst(List<Long> leases);
 
     sealed interface Answer {

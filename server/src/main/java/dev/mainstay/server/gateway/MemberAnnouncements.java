@@ -10,21 +10,22 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What members are to become: settings `member.<number>`. Each line of one is a peer URL of a
-/// member that has not joined yet, or says whether it is to vote.
+/// Records pending changes of members in the replicated settings `member.<number>`. Each line of a
+/// value is a peer URL of a member that has not joined yet, or says whether the member will vote.
 ///
-/// They are in the log, so whoever leads knows them, however a member came to ask.
+/// The settings are replicated, so every leader knows them, through whichever node the member
+/// joins.
 final class MemberAnnouncements {
 
-    /// Of a member that will join without a vote.
+    /// Marks a member that will join without a vote.
     private static final String REPLICA = "replica";
 
-    /// Of a replica that is to vote.
+    /// Marks a replica that is being promoted.
     private static final String VOTER = "voter";
 
     private static final String PREFIX = "member.";
 
-    /// Changes a setting through the log; blocking. Returns once it is stored.
+    /// Changes a replicated setting, and blocks until it is stored.
     interface Settings {
         void put(String name, byte @Nullable [] value)
                 throws LogOperationException, InterruptedException;

@@ -8,27 +8,28 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One change of the voters, asked for until a leader has made it. Blocks its caller.
+/// Retries one change of the voters until a leader has made it. Blocking.
 ///
-/// A leader that is to go hands over and says that another one must be asked; one that is asked may
-/// have ceased to lead; and one that loses its leadership while it makes the change cannot say
-/// whether it was made. If it was, the next one says that there is nothing to change.
+/// An attempt can fail in three ways that need a retry: a leader that is to be removed first
+/// transfers its leadership; the node asked no longer leads; or the leader loses its leadership
+/// during the change, and cannot tell whether it was made. If it was, the next leader reports that
+/// there is nothing to change.
 final class MemberChange {
 
     private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(50);
 
     private final boolean adds;
 
-    /// Whether the change was still to be made when it was asked for first.
+    /// Whether the change was still needed at the first attempt.
     private final boolean isOpen;
 
-    /// Asks the present leader once.
+    /// Asks the current leader once.
     interface Attempt {
 
         void ask(Duration timeout) throws LogOperationException, InterruptedException;
     }
 
-    /// @param voters at the beginning, as this member knows them
+    /// @param voters the voters before the change, as this member knows them
     MemberChange(@Nullable Member add, @Nullable MemberId remove, List<Member> voters) {
         this.adds = add != null;
         boolean isThere = voters.stream().anyMatch(v -> v.id().equals(remove));
@@ -59,9 +60,10 @@ final class MemberChange {
         }
     }
 
-    /// No id is used twice, so a new member that is among the voters got there by this change. A
-    /// voter that is gone may have been removed by another change. That is as good, but it says
-    /// nothing of a member that was to take its place.
+    /// Returns whether an error of a retry shows that the change was made. Ids are never reused, so
+    /// a new member that is already a voter was added by this change. A missing voter may have been
+    /// removed by another change: that is as good for a removal, but says nothing about its
+    /// replacement.
     private boolean saysMade(Kind kind) {
         return kind == (adds ? Kind.ALREADY_A_MEMBER : Kind.NO_SUCH_MEMBER);
     }

@@ -8,16 +8,17 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The group's members, and changes to them, from any node. All methods but [#list] block.
+/// Lists and changes the group's members, from any node. All methods but [#list] block.
 public interface Members {
 
-    /// Voters, replicas, then members that were announced and have not joined yet (empty name).
+    /// Returns the voters, the replicas, then the announced members that have not joined (empty
+    /// name).
     List<MemberView> list();
 
-    /// What the other members say of themselves now; those that do not answer are `down`.
+    /// Asks every member for its report. A member that does not answer has the role `down`.
     List<MemberReport> ask(Duration timeout) throws InterruptedException;
 
-    /// What sends this node's log to `member`; null if this node does not lead.
+    /// Returns the thread that replicates the log to `member`; null if this node does not lead.
     default @Nullable ReplicationThread feeder(MemberId member) {
         return null;
     }
@@ -25,12 +26,12 @@ public interface Members {
     void transferLeadership(@Nullable MemberId target, Duration timeout)
             throws LogOperationException, InterruptedException;
 
-    /// Adds one and then removes one; either may be null. What was announced as a replica becomes
-    /// one, anybody else a voter.
+    /// Adds one member and then removes one; either may be null. A member that was announced as a
+    /// replica becomes a replica, any other a voter.
     void change(@Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException;
 
-    /// Announces a member that will join with one of these peer URLs; returns its number.
+    /// Announces a member that will join with one of these peer URLs, and assigns its number.
     MemberView announce(List<String> peerUrls, boolean isReplica)
             throws LogOperationException, InterruptedException;
 
@@ -40,9 +41,9 @@ public interface Members {
     /// Removes a member or forgets an announced one.
     void remove(long number, Duration timeout) throws LogOperationException, InterruptedException;
 
-    /// Tells the group where clients and members reach this one now, if that has changed. Only once
-    /// this member knows itself by its present Raft address: that is for [#update] to change, and
-    /// must not be set back by one that has not heard of it yet.
+    /// Publishes this member's client addresses if they have changed. Does nothing while the group
+    /// knows it by another Raft address: only [#update] changes that, and a member that has not
+    /// applied the update yet must not undo it.
     void publish(Member own) throws LogOperationException, InterruptedException;
 
     /// Changes the peer URLs of a voter (its Raft address) or of an announced member.
@@ -63,7 +64,7 @@ public interface Members {
 
     /// @param role leader, follower, replica, candidate, joining or down
     /// @param lag entries behind the leader's committed index
-    /// @param isDiskFull whether it takes no writes that need space
+    /// @param isDiskFull whether it refuses writes that need space
     record MemberReport(
             Member member,
             String role,

@@ -4,7 +4,7 @@ import dev.mainstay.consensus.LogIndex;
 import dev.mainstay.consensus.ProposalFailure;
 import dev.mainstay.statemachine.command.Result;
 
-/// What became of a command: exactly the things a client can be told.
+/// The result of a command, as far as its client can know it.
 public sealed interface Outcome {
 
     /// A quorum holds the command, and this member applied it at `index` of `term`.

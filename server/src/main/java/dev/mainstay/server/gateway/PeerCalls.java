@@ -10,21 +10,22 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What the gateway asks of the other members. Implemented by `server.peer`.
+/// The gateway's requests to other members. Implemented in `server.peer`.
 public interface PeerCalls {
 
-    /// Sends a waiting command to `leader`. If it is lost on the way, or the leader says so,
-    /// [PendingCommand#lost] is called with `attempt`; never blocks.
+    /// Forwards a pending command to `leader`; never blocks. If the attempt fails,
+    /// [PendingCommand#attemptFailed] is called with `attempt`.
     void forward(Member leader, PendingCommand call, int attempt);
 
-    /// Has `members`, at least one, read what `command` will walk over, see [ReadAhead]. Runs
-    /// `done` when they have, or `atMost` has passed; any thread.
+    /// Asks `members`, at least one, to prefetch the ranges that `command` will scan, see
+    /// [ReadAhead]. Runs `done` on any thread when they have, or after `atMost`.
     void readAhead(List<Member> members, Command command, Duration atMost, Runnable done);
 
-    /// Who leads now: what was forwarded to another member is lost, with an unknown fate.
+    /// Sets the current leader. Commands that were forwarded to another member fail with an unknown
+    /// outcome.
     void leaderIs(@Nullable Member leader);
 
-    /// Asks the leader's clock for a lease. `done` hears once, on any thread.
+    /// Reads or renews a lease on the leader. `done` is called once, on any thread.
     void lease(
             Member leader, long lease, boolean renews, long deadline, Consumer<Leases.Answer> done);
 
@@ -34,7 +35,7 @@ public interface PeerCalls {
     void change(Member leader, @Nullable Member add, @Nullable MemberId remove, Duration timeout)
             throws LogOperationException, InterruptedException;
 
-    /// What `member` says of itself; empty when it does not answer in time. Blocking.
+    /// Returns a member's own report; empty if it does not answer in time. Blocking.
     Optional<Report> report(Member member, Duration timeout) throws InterruptedException;
 
     record Report(

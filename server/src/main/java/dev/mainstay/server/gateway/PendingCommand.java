@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A command whose client waits on this node, through all its attempts.
+/// A command whose client waits on this node, across all its attempts.
 ///
-/// Any thread; the fields below `this` are guarded by its monitor, which is only held for a moment.
+/// Any thread. The mutable fields are guarded by `this`, which is held only briefly.
 public final class PendingCommand {
 
-    /// A client that repeats itself has a few; nobody else has the same transaction.
+    /// Only the retries of one client share a transaction id, so a few are enough.
     private static final int LISTENERS_MAX = 100;
 
     private final TxnId id;
@@ -28,26 +28,26 @@ public final class PendingCommand {
     /// See [Gateway#writeEarly].
     private final @Nullable Runnable placed;
 
-    /// Null when it is over.
+    /// Null once the command is finished.
     private @Nullable List<Consumer<Outcome>> listeners;
 
     private long deadline;
 
-    /// The number of the attempt that is under way; 0 while it waits for the next one.
+    /// The number of the current attempt; 0 between attempts.
     private int attempt;
 
     private int attempts;
 
-    /// Some attempt may have reached the log.
+    /// Whether an earlier attempt may have reached the log.
     private boolean isDoubtful;
 
     private Reason lastReason = Reason.NOT_LEADER;
 
-    /// The answer can be made: either the command is no KvTxn, or the apply thread knew before that
-    /// somebody wants to know what its steps found.
+    /// Whether the result will be complete: the command is not a KvTxn, or the apply thread knew in
+    /// advance that it must keep the responses of the operations.
     private boolean isExpected;
 
-    /// Somebody who waits wants to know what the steps found.
+    /// Whether a listener needs the responses of the KvTxn's operations.
     private boolean hasAnswers;
 
     PendingCommand(
@@ -74,12 +74,12 @@ public final class PendingCommand {
         return id;
     }
 
-    /// The command's bytes; only for reading.
+    /// Returns the encoded command, which the caller must not change.
     public byte[] command() {
         return command;
     }
 
-    /// Gives the command to the log of this member.
+    /// Proposes the command to this member's log.
     void propose(ReplicatedLog log, int which) {
         if (placed == null) {
             log.propose(command, footprint, lost -> lost(which, lost));
@@ -92,7 +92,8 @@ public final class PendingCommand {
         return deadline;
     }
 
-    /// An attempt was lost. Ignored when another one is under way, or the call is over.
+    /// Reports that an attempt failed. Ignored if it is not the current attempt, or the command is
+    /// finished.
     public void lost(int which, ProposalFailure lost) {
         synchronized (this) {
             if (listeners == null || attempt != which) {
@@ -110,7 +111,7 @@ public final class PendingCommand {
         calls.attemptLost(this, lost);
     }
 
-    /// Begins an attempt, and gives its number; 0 when one is under way or the call is over.
+    /// Begins an attempt and returns its number; 0 if one is in flight or the command is finished.
     synchronized int beginAttempt() {
         if (listeners == null || attempt != 0) {
             return 0;
@@ -120,8 +121,8 @@ public final class PendingCommand {
         return attempt;
     }
 
-    /// The attempt under way may have been applied in a part of the log that this member did not
-    /// apply itself.
+    /// Fails the current attempt with an unknown outcome, because it may be in a part of the log
+    /// that this member did not apply itself.
     void doubt() {
         int which;
         synchronized (this) {
@@ -132,7 +133,8 @@ public final class PendingCommand {
         }
     }
 
-    /// Its entry had no room left for it: it is proposed again, in another one.
+    /// Fails the current attempt because its entry had no room for it. It is retried in another
+    /// entry.
     void postponed() {
         int which;
         synchronized (this) {
@@ -151,12 +153,13 @@ public final class PendingCommand {
         return isExpected;
     }
 
-    /// Nobody waits any more.
+    /// Returns whether the command is finished, so that no client waits for it.
     public synchronized boolean isOver() {
         return listeners == null;
     }
 
-    /// Takes the listeners as one, who thereby hear once.
+    /// Finishes the command, and returns its listeners combined into one; null if it was finished
+    /// already.
     synchronized @Nullable Consumer<Outcome> takeListener() {
         var taken = listeners;
         listeners = null;
@@ -171,9 +174,9 @@ public final class PendingCommand {
         TOO_MANY
     }
 
-    /// Another client waits for the same transaction, until `until`.
+    /// Adds another client that waits for the same transaction, until `until`.
     ///
-    /// @param needsAnswers as with the constructor
+    /// @param needsAnswers whether the client needs the responses of the operations
     synchronized Joined join(Consumer<Outcome> another, boolean needsAnswers, long until) {
         if (listeners == null) {
             return Joined.OVER;
@@ -185,7 +188,7 @@ public final class PendingCommand {
             deadline = until;
         }
         if (needsAnswers && !hasAnswers) {
-            // Apply may have looked already, and may not have been told.
+            // The apply thread may already have decided not to keep the responses.
             hasAnswers = true;
             isExpected = false;
         }
@@ -193,21 +196,23 @@ public final class PendingCommand {
         return Joined.YES;
     }
 
-    /// Some attempt but the one under way may have reached the log.
+    /// Returns whether an attempt before the current one may have reached the log.
     synchronized boolean isDoubtful() {
         return isDoubtful;
     }
 
-    /// What its listener is to hear, taken so that no attempt can begin that contradicts it.
+    /// A failure and its listener, taken together so that no later attempt can contradict the
+    /// failure.
     record End(Consumer<Outcome> listener, ProposalFailure why) {}
 
-    /// Ends it, after `last`: no further attempt is made. One attempt that was certainly refused
-    /// says nothing of those before it. Null when it is over already.
+    /// Finishes the command after a final refusal. The outcome is still unknown if an earlier
+    /// attempt is in doubt. Returns null if the command was finished already.
     synchronized @Nullable End endAfter(Refused last) {
         return end(isDoubtful ? new Unknown(last.reason()) : last);
     }
 
-    /// Ends it, if its time is over by `now` and it is not.
+    /// Finishes the command if its deadline has passed; otherwise, or if it was finished, returns
+    /// null.
     synchronized @Nullable End endAtDeadline(long now) {
         if (deadline - now >= 0) {
             return null;

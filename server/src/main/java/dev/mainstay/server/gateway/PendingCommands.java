@@ -24,26 +24,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Commands on their way: registered here by id, proposed or forwarded, answered by this member's
-/// own apply. A lost attempt is made again under the same id, which the state machine carries out
-/// once, until the call's deadline.
+/// The commands whose clients wait on this node. Each is registered by id, proposed or forwarded,
+/// and answered when this member applies it. A failed attempt is retried under the same id until
+/// the deadline; the state machine executes an id only once.
 final class PendingCommands implements AwaitedTransactions {
 
-    /// Where an attempt goes; set once, before the first call.
+    /// Sends an attempt to the log or to the leader. Set once, before the first command.
     interface Route {
 
-        /// Sends `call` on its way as attempt `attempt`; false when there is no leader to send it
-        /// to.
+        /// Sends `call` as attempt number `attempt`; returns false if there is no leader.
         boolean send(PendingCommand call, int attempt);
     }
 
-    /// Hears that calls need attention from time to time; any thread.
+    /// Wakes the timers that pending commands need. Any thread.
     interface Watch {
 
-        /// A call waits for its next attempt: [#retry] is needed soon.
+        /// A command waits for its next attempt: [#retry] is needed soon.
         void parked();
 
-        /// A call waits for its outcome: [#expire] is needed from now and then.
+        /// A command waits for its outcome: [#expire] is needed periodically.
         void waiting();
     }
 
@@ -52,10 +51,10 @@ final class PendingCommands implements AwaitedTransactions {
 
     private final ConcurrentHashMap<TxnId, PendingCommand> byId = new ConcurrentHashMap<>();
 
-    /// Of all commands in `byId`: with no leader they gather, and memory is small.
+    /// The total size of the commands in `byId`, which pile up while there is no leader.
     private final AtomicLong commandBytes = new AtomicLong();
 
-    /// `ha.max_inflight_bytes`. Volatile: written by whoever looks at the settings.
+    /// `ha.max_inflight_bytes`. Volatile: written by SQL's upkeep.
     private volatile long commandBytesMax = 64L << 20;
 
     private final ConcurrentLinkedQueue<PendingCommand> parked = new ConcurrentLinkedQueue<>();
@@ -88,7 +87,7 @@ final class PendingCommands implements AwaitedTransactions {
         start(command, deadline, null, done);
     }
 
-    /// @param placed see [Gateway#writeEarly]
+    /// @param appended see [Gateway#writeEarly]
     void start(Command command, long deadline, @Nullable Runnable placed, Consumer<Outcome> done) {
         var id = command.id();
         boolean hasAnswers = command instanceof Command.KvTxn;
@@ -162,10 +161,10 @@ final class PendingCommands implements AwaitedTransactions {
         };
     }
 
-    /// Tries again whatever waits for a leader. Called every few milliseconds while there is
-    /// something, and when a leader shows up.
+    /// Retries the parked commands. Called every few milliseconds while there are any, and when a
+    /// leader appears.
     void retry() {
-        // Only what is parked now: what is lost again meanwhile waits for the next round.
+        // Only those parked now: a command that fails again waits for the next round.
         var again = new ArrayList<PendingCommand>();
         for (var call = parked.poll(); call != null; call = parked.poll()) {
             again.add(call);
@@ -181,7 +180,7 @@ final class PendingCommands implements AwaitedTransactions {
         return byId.size();
     }
 
-    /// Ends the calls whose time is over.
+    /// Fails the commands whose deadline has passed.
     void expire(long now) {
         for (var call : byId.values()) {
             if (call.deadline() - now < 0) {
@@ -231,7 +230,7 @@ final class PendingCommands implements AwaitedTransactions {
         runAlone(() -> listener.accept(outcome));
     }
 
-    /// One that fails must not take the answers of the others with it.
+    /// Runs a callback, and logs its failure so that the other callbacks still run.
     private static void runAlone(Runnable answer) {
         try {
             answer.run();
@@ -251,8 +250,8 @@ final class PendingCommands implements AwaitedTransactions {
         }
         boolean isExpired = result.verdict() instanceof Verdict.Expired;
         if (!result.isRepeated() && !isExpired && !call.isExpected()) {
-            // It was registered after its command had been carried out: the answers were not kept.
-            // Proposed again, it gets them as a repetition.
+            // The client registered after the command was applied, so the responses were not kept.
+            // A retry gets them as a repeated command.
             call.doubt();
             return;
         }
@@ -263,8 +262,8 @@ final class PendingCommands implements AwaitedTransactions {
         }
     }
 
-    /// If the id has expired at the first attempt, the command was never carried out. At a later
-    /// one nobody knows.
+    /// Returns the client's outcome. An id that has expired at the first attempt was never
+    /// executed; after an attempt in doubt, the outcome is unknown.
     private static Outcome outcome(LogPosition at, Result result, PendingCommand call) {
         return result.verdict() instanceof Verdict.Expired && call.isDoubtful()
                 ? new NotApplied(new Unknown(Reason.TIMED_OUT))

@@ -7,20 +7,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Reads the ranges that a command will walk over, before it is proposed. What lies on disk then
-/// keeps a storage thread waiting, and not the one that applies everybody's commands.
+/// Prefetches the ranges that a command will scan, before it is proposed. A disk read then blocks a
+/// storage thread instead of the apply thread, which all commands share.
 public final class ReadAhead {
 
-    /// What takes longer here lies on disk, and so it does on the other members.
+    /// A prefetch that takes longer read from the disk, and the other members will have to as well.
     private static final Duration COLD = Duration.ofMillis(5);
 
-    /// For so many times as long as it took here the others are waited for.
+    /// The other members get this many times as long as the local prefetch took.
     private static final int PATIENCE = 4;
 
     private ReadAhead() {}
 
-    /// Runs `propose` once what `command` names is in memory: at once if that are single keys,
-    /// which apply itself reads ahead, else on a storage thread.
+    /// Runs `propose` once the ranges of `command` are in memory, after reading them on a storage
+    /// thread. Runs it at once for a command with only single keys, which apply prefetches itself.
     public static void then(Command command, Gateway gateway, Runnable propose) {
         var ranges = NamedKeys.of(List.of(command)).ranges();
         if (ranges.isEmpty()) {
@@ -41,7 +41,7 @@ public final class ReadAhead {
                 });
     }
 
-    /// As [#then], on this member alone.
+    /// Like [#thenPropose], but prefetches on this member only.
     public static void here(Command command, Gateway gateway, Runnable done) {
         read(NamedKeys.of(List.of(command)).ranges(), gateway, done);
     }
@@ -53,7 +53,8 @@ public final class ReadAhead {
                         try {
                             gateway.store().readAhead(ranges);
                         } catch (IllegalStateException e) {
-                            // Another state has just taken its place. Apply reads what is missing.
+                            // A checkpoint has just replaced the store. Apply reads what is
+                            // missing.
                         } finally {
                             done.run();
                         }

@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// When a read may run on this node, for each read mode. Any thread; answers on the event loop.
+/// Delays a read until this node's state satisfies the read mode. Any thread; callbacks run on the
+/// event loop.
 final class ReadBarriers {
 
     private static final long RETRY_MILLIS = 20;
@@ -34,8 +35,8 @@ final class ReadBarriers {
         this.isStopping = isStopping;
     }
 
-    /// The order is the proof: learn the index, reach it, only then read. A state read earlier
-    /// could miss a transaction acknowledged before we were called.
+    /// Gets a read index, waits until it is applied, and only then lets the read run. A state read
+    /// earlier could miss a transaction that was acknowledged before this call.
     void whenStrict(long deadline, Consumer<Readiness> ready) {
         log.readIndex(answer -> {
             switch (answer) {
@@ -74,8 +75,8 @@ final class ReadBarriers {
             this.ready = ready;
         }
 
-        /// Written before anyone can call [#end] but itself; cancelled so that the timer does not
-        /// keep thousands of reads that were answered long ago.
+        /// The timeout, which [#end] cancels so that the timer does not keep thousands of finished
+        /// reads. Written before anything but the timeout itself can call [#end].
         private volatile @Nullable ScheduledFuture<?> overdue;
 
         void until(long index) {
@@ -133,7 +134,7 @@ final class ReadBarriers {
         }
     }
 
-    /// For somebody who reads by it; asking makes the next answers better.
+    /// Returns the staleness for a bounded read, and keeps the proof renewed for later ones.
     long stalenessMillis() {
         freshness.wanted();
         return provenStalenessMillis();
@@ -149,7 +150,7 @@ final class ReadBarriers {
             threads.eventLoop().execute(() -> ready.accept(Readiness.READY));
             return;
         }
-        // A strict read is as fresh as the moment when it was asked for.
+        // A strict read is as fresh as the moment at which it was requested.
         long asked = System.nanoTime();
         whenStrict(
                 deadline,

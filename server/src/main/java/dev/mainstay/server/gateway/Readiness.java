@@ -6,7 +6,7 @@ public sealed interface Readiness {
     /// The store contains what the read must see.
     record Ready() implements Readiness {}
 
-    /// No leader could be proven, or it could not be reached.
+    /// No leader could be reached, or prove its leadership.
     record NoLeader(String reason) implements Readiness {}
 
     /// There is a leader, but this node did not catch up in time.

@@ -22,21 +22,22 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Decides, on the leader, how much of the past is kept. Every member forgets by the log alone.
+/// Decides on the leader how much history and how many outcomes are kept, and proposes the commands
+/// that raise the floors. Members delete old data only when the log says so.
 ///
-/// Storage threads, one at a time.
+/// Runs on storage threads, one at a time.
 final class Retention {
 
-    /// Of the time that history is kept.
+    /// The number of steps per retention period in which the floor rises.
     private static final int STEPS = 24;
 
     /// Outcomes are deleted by revision. If no transaction changes a key, there is no new revision,
-    /// and none would ever be deleted. So the leader makes a revision after this many bytes of
+    /// and none would ever be deleted. So the leader creates a revision after this many bytes of
     /// commands.
     private static final long UNREVISED_BYTES_MAX = 1 << 20;
 
-    /// While the disk is nearly full, old versions are deleted early, since deleted keys leave them
-    /// behind. Fewer than this would make no room.
+    /// While the disk is nearly full, history above this size is deleted early, because deleting
+    /// keys only moves them to the history. Less than this is not worth freeing.
     private static final long HISTORY_BYTES_ALWAYS = 16 << 20;
 
     private static final long FEW_REVISIONS = 100;
@@ -55,10 +56,10 @@ final class Retention {
     private final TxnIds ids;
     private final Consumer<Command> write;
 
-    /// Where the newest revision was seen first.
+    /// The position at which the newest revision was first seen.
     private Position revised = Position.EMPTY;
 
-    /// @param firstMicros when the state with which this process began had changed last
+    /// @param firstMicros when the state that this process started with had last changed
     Retention(
             GroupGateway.Kept kept,
             Supplier<Store> store,
@@ -76,7 +77,7 @@ final class Retention {
         var _ = clock.now(0, firstMicros);
     }
 
-    /// Raises the floors where time or size says so, if this member leads. The others only look.
+    /// Samples the newest revision, and on the leader raises the floors that age or size makes due.
     synchronized void look(boolean isLeading, long wallMicros) {
         var now = store.get();
         var position = now.position();
@@ -104,10 +105,10 @@ final class Retention {
         long bound = now.recentBound();
         long kv = view.kvFloor();
         long floor = historyFloor(now, nowMicros, kv, Math.min(bound, view.historyFloor()));
-        // Slots outlast time, but not the limits of space.
+        // Replication slots override the age limit, but not the size limits.
         floor = Math.min(floor, slotsFloor(view));
         if (kept.historyBytes() > 0 && now.historyBytes() > kept.historyBytes()) {
-            // A tenth of what is there at a time, until it fits.
+            // Drop a tenth of the history at a time, until it fits.
             long revisions = view.position().revision() - view.historyFloor();
             floor = Math.max(floor, Math.min(bound, view.historyFloor() + (revisions + 9) / 10));
         }
@@ -119,14 +120,13 @@ final class Retention {
             }
         }
         boolean isDue = floor > kv || Math.min(floor, bound) > view.historyFloor();
-        // Members collect what lies below the floors with each entry: without any, what is left of
-        // it would stay.
+        // Members collect garbage only after an entry, so an idle group needs entries to finish.
         if (isDue || now.isGarbageLeft()) {
             write.accept(new RaiseHistoryFloor(ids.next(), view.position().revision(), floor));
         }
     }
 
-    /// The oldest revision that a replication slot still has.
+    /// Returns the oldest revision that a replication slot still needs.
     private static long slotsFloor(ReadView view) {
         long floor = Long.MAX_VALUE;
         var end = Objects.requireNonNull(Keyspace.SLOTS.to());
@@ -141,10 +141,10 @@ final class Retention {
         return floor;
     }
 
-    /// Table rows that the last 64 MB of commands replaced or deleted stay readable for running
-    /// transactions. On a full disk hardly any commands come, so those rows would stay for good.
-    /// The leader adds commands without effect: each relies on the absence of a key that never
-    /// existed.
+    /// Moves the recent bound forward. Table rows that the last 64 MB of commands replaced or
+    /// deleted stay readable for running transactions. On a full disk hardly any commands come, so
+    /// those rows would stay forever. The leader adds large commands without effect: each expects
+    /// the absence of a key that never existed.
     private void letBoundPass(long newest) {
         var nowhere = Arrays.copyOf(new byte[] {Keyspace.SYSTEM}, IDLE_COMMAND_BYTES);
         var expects = List.<Expect>of(new Expect.Absent(Key.wrap(nowhere)));
@@ -153,11 +153,12 @@ final class Retention {
         }
     }
 
-    /// The floor rises in steps, once an hour for a day of history. A watcher whose revision was
-    /// deleted begins anew, and has time until the next step. 0 if no step is due.
+    /// Returns the history floor that age makes due, or 0 if no step is due. The floor rises in
+    /// steps, once an hour for a day of history, so a watcher whose revision was deleted can
+    /// restart and has time until the next step.
     ///
-    /// @param kv the floor of KV keys, which clients raise too
-    /// @param others that of all others
+    /// @param kv the floor of etcd's keys, which clients can raise too
+    /// @param others the floor of all other keys
     private long historyFloor(Store now, long nowMicros, long kv, long others) {
         long age = micros(kept.history());
         long floor = revisionBefore(now, nowMicros, age, history);
@@ -168,9 +169,9 @@ final class Retention {
         return step > others ? Math.min(floor, kv) : 0;
     }
 
-    /// The newest revision that is older than `micros`, by the clocks of the leaders that made the
-    /// entries and by this process's own: one leader whose clock was ahead must not keep everything
-    /// since then, nor one whose clock was behind make all look old.
+    /// Returns the newest revision that is older than `micros`. It uses both the leaders' commit
+    /// times and this process's own clock: a leader whose clock was ahead must not keep all later
+    /// history, and one whose clock was behind must not make everything look old.
     private static long revisionBefore(Store now, long nowMicros, long micros, SeenRevisions seen) {
         long old = Math.max(now.revisionAt(nowMicros - micros), seen.before(micros));
         return Math.min(old, seen.firstWithin(micros));

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Which revision was the newest when, by this process's monotonic clock. Confined to its owner.
+/// Samples of the newest revision over time, by this process's monotonic clock. Not thread-safe.
 final class SeenRevisions {
 
     private static final int KEPT_MAX = 100;
@@ -15,7 +15,7 @@ final class SeenRevisions {
     private final LongSupplier nanoTime;
     private final ArrayDeque<Seen> all = new ArrayDeque<>();
 
-    /// @param gapMicros between two that are remembered
+    /// @param gapMicros the minimum time between two samples
     SeenRevisions(long gapMicros, LongSupplier nanoTime) {
         this.gapNanos = TimeUnit.MICROSECONDS.toNanos(gapMicros);
         this.nanoTime = nanoTime;
@@ -32,7 +32,7 @@ final class SeenRevisions {
         }
     }
 
-    /// The newest that is older than `micros`; 0 if this process has not run for so long.
+    /// Returns the newest sample that is older than `micros`; 0 if there is none.
     long before(long micros) {
         long nanos = TimeUnit.MICROSECONDS.toNanos(micros);
         long now = nanoTime.getAsLong();
@@ -45,8 +45,8 @@ final class SeenRevisions {
         return found;
     }
 
-    /// The first that was seen within the last `micros`: whatever is newer is certainly younger.
-    /// `Long.MAX_VALUE` if none was.
+    /// Returns the first sample of the last `micros`, so every later revision is certainly younger;
+    /// `Long.MAX_VALUE` if there is none.
     long firstWithin(long micros) {
         long nanos = TimeUnit.MICROSECONDS.toNanos(micros);
         long now = nanoTime.getAsLong();

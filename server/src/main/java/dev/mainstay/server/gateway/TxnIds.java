@@ -4,8 +4,8 @@ import dev.mainstay.statemachine.command.TxnId;
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Makes transaction ids that nobody else makes: under the incarnation that the log gave to this
-/// node's life, or, until there is one, under a random number.
+/// Generates unique transaction ids. They begin with the incarnation number that the log assigned
+/// to this run of the node, or with a random number until it has one.
 final class TxnIds {
 
     private final long random = new SecureRandom().nextLong() | Long.MIN_VALUE;

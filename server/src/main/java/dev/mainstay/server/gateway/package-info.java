@@ -1,7 +1,17 @@
-/// Decides where and when a request may run: here or at the leader, now or after a wait; and says
-/// what became of it. Every front door stands on [Gateway].
+/// Decides where and when a request runs (here or on the leader, now or after a wait) and reports
+/// its outcome. All client APIs use [Gateway]; start there and at its implementation
+/// [GroupGateway].
 ///
-/// Threads: calls from any thread, none blocks unless it says so; answers arrive on the event loop.
+/// - Writes: [PendingCommands], [PendingCommand], [Outcome], [TxnIds], [ReadAhead],
+///   [CommandFootprints].
+/// - Reads: [ReadBarriers], [Readiness], [Freshness], [CatchUpCheck].
+/// - Leases: [Leases], [GroupLeases], [LeaseClock].
+/// - Members: [Members], [GroupMembers], [MemberChange], [MemberAnnouncements], [FormatGate].
+/// - Old data: [Retention], [SeenRevisions], [BoundedClock].
+/// - Wiring: [GroupListener], [Leadership], [GatewayScheduler], [PeerCalls].
+///
+/// Threads: any thread may call, nothing blocks unless it says so, and callbacks run on the event
+/// loop.
 @NullMarked
 package dev.mainstay.server.gateway;
 

@@ -5,22 +5,22 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// How far this member has applied its group's log, and who waits for it to get further.
+/// The last log index that this member has applied, and the reads that wait for a later one.
 ///
-/// The apply thread advances it; anyone may wait.
+/// The apply thread advances it; any thread may wait.
 public final class AppliedIndex {
 
-    /// Many reads give up while a member is far behind; what is left of them is thrown out whenever
-    /// twice as many wait as did after the last time.
+    /// Many reads time out while a member is far behind. Their waiters are swept out whenever the
+    /// queue has doubled since the last sweep, and has at least this size.
     private static final int SWEEP_MIN = 1_024;
 
-    /// Who waits for an index.
+    /// A callback that waits for an index.
     public interface Waiter {
 
-        /// At once on the thread that asks, or later on the apply thread: it must not block.
+        /// Called at once on the caller's thread, or later on the apply thread. Must not block.
         void reached();
 
-        /// Whether nobody is interested any more. Any thread.
+        /// Returns whether the waiter has given up. Any thread.
         default boolean isOver() {
             return false;
         }
@@ -37,7 +37,7 @@ public final class AppliedIndex {
     private final PriorityQueue<Waiting> waiters =
             new PriorityQueue<>((a, b) -> Long.compare(a.index, b.index));
 
-    /// Volatile: read without the lock by everyone who only looks.
+    /// Volatile: read without the lock.
     private volatile long applied;
 
     public AppliedIndex(long applied) {
@@ -48,13 +48,13 @@ public final class AppliedIndex {
         return applied;
     }
 
-    /// Tells `waiter` once `index` is applied.
+    /// Calls `waiter` once `index` is applied.
     public void whenAtLeast(long index, Waiter waiter) {
         if (applied < index) {
             lock.lock();
             try {
-                // Looked at again under the lock: the apply thread sets the index before it takes
-                // the lock, so either we see it here or it sees our waiter.
+                // Check again under the lock: the apply thread sets the index before it takes the
+                // lock, so either we see the index here or it sees our waiter.
                 if (applied < index) {
                     add(new Waiting(index, waiter));
                     return;
@@ -66,7 +66,7 @@ public final class AppliedIndex {
         waiter.reached();
     }
 
-    /// With the lock.
+    /// The caller holds the lock.
     private void add(Waiting waiting) {
         if (waiters.size() >= sweepAt) {
             waiters.removeIf(w -> w.waiter.isOver());
@@ -84,13 +84,14 @@ public final class AppliedIndex {
         }
     }
 
-    /// A state that was wrong was replaced by one that may end earlier: the log goes on from there.
-    /// Apply thread.
+    /// Moves the index back, because a diverged state was replaced by one that may be older. Apply
+    /// thread.
     void replaced(long index) {
         applied = Math.min(applied, index);
     }
 
-    /// Apply thread. The waiters that are due are returned, to be run by the caller.
+    /// Advances the index, and returns the waiters that are due for the caller to run. Apply
+    /// thread.
     List<Runnable> advance(long index) {
         assert index >= applied : "applied index went back: " + applied + " to " + index;
         applied = index;

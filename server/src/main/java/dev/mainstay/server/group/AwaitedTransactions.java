@@ -10,10 +10,11 @@ public interface AwaitedTransactions {
 
     boolean isAwaited(TxnId id);
 
-    /// An entry was applied; the applied index has advanced. `due` are reads that waited for it.
+    /// Reports the results of an entry, after the applied index has advanced. `due` are the reads
+    /// that waited for it.
     void applied(LogPosition at, List<Result> results, List<Runnable> due);
 
-    /// Another state took the place of the old one: whatever still waits may have been decided in
-    /// between, unseen here.
+    /// Reports that a checkpoint replaced the state. A pending transaction may have been decided in
+    /// the skipped entries.
     void installed();
 }

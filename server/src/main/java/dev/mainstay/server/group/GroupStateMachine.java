@@ -17,18 +17,18 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where the log meets the store.
+/// Applies the log's entries to the store, and installs checkpoints.
 ///
-/// The order in [#apply] is a promise: first the batch is written and the feed published (both in
-/// the store), then the applied index advances, then the calls complete. So whoever is answered
-/// finds its write in the next read here.
+/// The order in [#apply] matters: the store writes the batch and publishes the feed, then the
+/// applied index advances, then the commands complete. So a client that has its answer finds its
+/// write in the next local read.
 public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     /// Garbage is collected between entries, this many steps after each.
     private static final int GARBAGE_STEPS_MAX = 4;
 
-    /// After an entry that came alone and changed no key, such as a new floor, hardly anybody waits
-    /// for the next one.
+    /// How long garbage is collected after an entry with one command that changed no key, such as a
+    /// new floor. The group is then probably idle.
     private static final long IDLE_NANOS_MAX = 10_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
@@ -45,18 +45,19 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     /// Volatile: replaced by the apply thread, read by all.
     private volatile Store store;
 
-    /// Opens the state in a directory, taking the feed over from the one before it.
+    /// Opens the store in a directory. The new store takes the change feed over from the previous
+    /// one.
     public interface StoreOpener {
 
-        /// @param gone runs once the store is closed, and so is the last view of it
+        /// @param onClosed runs once the store and its last view are closed
         Store open(Path directory, Runnable gone);
 
-        /// Checks an image without opening it for writing, and says how far it is.
+        /// Checks a checkpoint without opening it for writing, and returns its position.
         Position verify(Path image) throws IOException;
     }
 
-    /// @param later runs what need not be done now, in some seconds, where it may take long
-    /// @param holds what other members need of the log
+    /// @param later runs a task some seconds later, on a thread that may block
+    /// @param holds the parts of the log that other members still need
     public GroupStateMachine(
             StoreDirectory directory,
             StoreOpener opener,
@@ -73,8 +74,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         firstMicros = store.position().micros();
     }
 
-    /// When the state with which this process began had changed last, by its leader's clock; 0 if
-    /// it was new.
+    /// Returns when the state that this process started with had last changed, by its leader's
+    /// clock; 0 if it was new.
     public long firstMicros() {
         return firstMicros;
     }
@@ -87,7 +88,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         return applied;
     }
 
-    /// How long the store took to check and to write each entry.
+    /// Returns how long the store took to apply recent entries.
     public RecentTimes applyTimes() {
         return applyTimes;
     }
@@ -140,7 +141,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         try {
             flushed.flush();
         } catch (IllegalStateException e) {
-            // Closed, since an installed one has taken its place meanwhile.
+            // The store is closed, which is fine if a checkpoint has replaced it.
             if (isCurrent(flushed)) {
                 throw e;
             }
@@ -158,7 +159,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         try {
             told.roomToMerge(bytes);
         } catch (IllegalStateException e) {
-            // Closed, be it replaced or with this member. The next one is told soon.
+            // The store was replaced, or the member is stopping. A new store gets the next update.
             LOG.debug("the state does not hear of its space: {}", e.toString());
         }
     }
@@ -182,8 +183,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     public void install() {
         var old = store;
         store = openCurrent();
-        // Whoever took the old store a moment ago may still open a view of it. Open views and
-        // cursors keep it until they are closed; its files go with the last of them.
+        // A thread that fetched the old store a moment ago may still open a view of it. Open views
+        // and cursors keep it alive; its files are deleted when the last one closes.
         later.accept(() -> closeReplaced(old));
         long index = store.position().index();
         applied.replaced(index);
@@ -191,7 +192,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         awaited.installed();
     }
 
-    /// If it can no longer be written, that does no harm: nobody needs it.
+    /// Closes a replaced store. A failure to flush it is harmless, because it is no longer needed.
     private static void closeReplaced(Store old) {
         try {
             old.close();
@@ -210,7 +211,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         store.close();
     }
 
-    /// Bounded: what is left waits for the next entry.
+    /// Collects a bounded amount of garbage; the rest waits for the next entry.
     private void collectGarbage(boolean isIdle) {
         long begin = System.nanoTime();
         int step = 0;

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where the state lies: numbered directories `db.<n>`, and a file that says which one counts.
+/// The directories `db.<n>` that hold the state, and the file that names the current one.
 ///
 /// A directory is never renamed while it is open: an installed checkpoint gets the next number, and
 /// the switch is the replacement of one small file.
@@ -33,14 +33,14 @@ public final class StoreDirectory {
         this.number = number;
     }
 
-    /// The disk that the state in `parent` was made for, if there is a state.
+    /// Returns the id of the disk for which the state in `parent` was created, if there is a state.
     public static OptionalLong diskId(Path parent) throws IOException {
         return Files.exists(parent.resolve(NUMBER_FILE))
                 ? OptionalLong.of(HexFormat.fromHexDigitsToLong(lines(parent).get(1)))
                 : OptionalLong.empty();
     }
 
-    /// A state that begins empty.
+    /// Creates the directory of an empty state.
     public static StoreDirectory create(Path parent, long diskId) throws IOException {
         var directory = new StoreDirectory(parent, diskId, 1);
         directory.writeNumber(1);
@@ -48,7 +48,7 @@ public final class StoreDirectory {
         return directory;
     }
 
-    /// The state that is there; deletes what an earlier life left over.
+    /// Opens the existing state, and deletes the directories that an earlier run left over.
     public static StoreDirectory open(Path parent) throws IOException {
         var lines = lines(parent);
         var directory =
@@ -82,7 +82,8 @@ public final class StoreDirectory {
         syncSwitch();
     }
 
-    /// Unchecked: there is no way back to the old state, which the next start may delete.
+    /// Syncs the switch. A failure is unchecked, because there is no way back: the next start may
+    /// delete the old state.
     private void syncSwitch() {
         try {
             sync(parent);
@@ -91,7 +92,7 @@ public final class StoreDirectory {
         }
     }
 
-    /// Deletes a state that was replaced. What cannot be deleted now is by the next start.
+    /// Deletes a replaced state. If that fails, the next start deletes it.
     synchronized void deleteUnlessCurrent(Path state) {
         if (!state.equals(current())) {
             try {

@@ -1,4 +1,4 @@
-/// One database on this node: binds a log to a store.
+/// Connects one group's log to its store on this node. Start at [GroupStateMachine].
 ///
 /// Threads: the apply thread is the only writer of the state; everything else reads.
 @NullMarked

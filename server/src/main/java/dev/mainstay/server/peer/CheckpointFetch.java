@@ -14,17 +14,17 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-/// Fetches another member's checkpoint into a directory, going on where an earlier attempt broke
-/// off. Blocking.
+/// Downloads another member's checkpoint into a directory, resuming an interrupted attempt.
+/// Blocking.
 final class CheckpointFetch {
 
-    /// Beside the files: which checkpoint they belong to.
+    /// A marker file with the name of the checkpoint to which the files belong.
     private static final String MARK = ".checkpoint";
 
-    /// Beside the files: the size of a checkpoint that there was no room for.
+    /// A marker file with the size of a checkpoint that did not fit on the disk.
     private static final String NEED = ".need";
 
-    /// The other member's state may have shrunk after that.
+    /// How long to wait after a checkpoint did not fit. The state may have shrunk by then.
     private static final Duration PAUSE = Duration.ofMinutes(10);
 
     /// The other member reads all of its state for the checksums first.
@@ -33,7 +33,8 @@ final class CheckpointFetch {
     private static final long CLOSE_SECONDS = 60;
     private static final long FILE_MINUTES = 30;
 
-    /// The other member keeps what is asked for, and reading larger ones again takes long.
+    /// Files of this size are always requested again, even if complete. A request keeps the
+    /// checkpoint alive on the other member, and checksumming large files takes long.
     private static final long ASKED_AGAIN_BYTES = 16 << 20;
 
     private final PeerGrpc.PeerBlockingStub leader;
@@ -44,7 +45,7 @@ final class CheckpointFetch {
     /// The size of the checkpoint, once it is known.
     private long needed;
 
-    /// @param reserveBytes of the disk that are not for checkpoints
+    /// @param reserveBytes the disk space that a checkpoint must leave free
     CheckpointFetch(PeerGrpc.PeerBlockingStub leader, long group, Path into, long reserveBytes) {
         this.leader = leader;
         this.group = group;
@@ -94,8 +95,8 @@ final class CheckpointFetch {
         return missing;
     }
 
-    /// Asking for a checkpoint makes the other member read all of its state. So this member does
-    /// not ask for a while when there was no room for the last one.
+    /// Fails early if the last checkpoint did not fit and there is still no space, because a
+    /// request makes the other member read all of its state.
     private void awaitSpace() throws IOException {
         var need = into.resolve(NEED);
         if (!Files.exists(need)) {
@@ -103,7 +104,7 @@ final class CheckpointFetch {
         }
         var age = Duration.between(Files.getLastModifiedTime(need).toInstant(), Instant.now());
         var bytes = Files.readString(need);
-        // It is empty if the power went, or the disk was full to the last byte.
+        // The marker is empty after a power loss, or if the disk was completely full.
         if (age.abs().compareTo(PAUSE) < 0 && bytes.matches("[0-9]{1,18}")) {
             requireSpace(Long.parseLong(bytes));
         }
@@ -114,8 +115,8 @@ final class CheckpointFetch {
         return Files.getFileStore(into).getUsableSpace() - reserveBytes;
     }
 
-    /// If the checkpoint filled the disk, this member could not write its log or open its own state
-    /// any more. So what has arrived is deleted then.
+    /// Fails, and deletes the downloaded files, unless `bytes` more fit. On a full disk this member
+    /// could neither write its log nor open its own state.
     private void requireSpace(long bytes) throws IOException {
         long free = freeBytes();
         if (bytes > free) {
@@ -145,8 +146,8 @@ final class CheckpointFetch {
             if (channel.size() > file.getBytes()) {
                 channel.truncate(0);
             }
-            // If each attempt began with the first file, a connection that breaks now and then
-            // would never bring the last ones.
+            // Skip complete files: if each attempt began with the first file, a flaky connection
+            // would never deliver the last ones.
             if (file.getBytes() >= ASKED_AGAIN_BYTES || !isWhole(file, channel)) {
                 channel.position(channel.size());
                 append(checkpoint, file, channel);
@@ -163,7 +164,8 @@ final class CheckpointFetch {
         return channel.size() == file.getBytes() && crc(channel) == file.getCrc();
     }
 
-    /// What a failed sync leaves in memory would pass for synced at the next attempt.
+    /// Syncs a file, and truncates it on failure: the next attempt would take the cached pages for
+    /// synced.
     private static void sync(FileChannel channel) throws IOException {
         try {
             channel.force(true);
@@ -208,7 +210,8 @@ final class CheckpointFetch {
         }
     }
 
-    /// All but the marks: the other member need not make a checkpoint anew for each attempt.
+    /// Deletes all files but the markers, so that the other member need not create a new checkpoint
+    /// for each attempt.
     private void clear() throws IOException {
         try (var files = Files.list(into)) {
             for (var file : files.toList()) {

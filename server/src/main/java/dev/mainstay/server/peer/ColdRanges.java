@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The question to other members to read ahead, see [ReadAhead], what a command will walk over:
-/// each of them applies it, and holds up all that comes behind it while it waits for its disk. Any
-/// thread.
+/// The request that asks other members to prefetch the ranges that a command will scan, see
+/// [ReadAhead]. Every member applies the command, and a disk read there would delay all later
+/// commands. Any thread.
 final class ColdRanges {
 
     private static final MethodDescriptor<ForwardRequest, ForwardResponse> READ =
@@ -39,8 +39,8 @@ final class ColdRanges {
 
     private ColdRanges() {}
 
-    /// Runs `done` when all have answered, or `atMost` has passed. One that does not answer, be it
-    /// away or of an earlier version, reads when it applies the command.
+    /// Runs `done` when all members have answered, or after `atMost`. A member that is down or runs
+    /// an older build reads the ranges when it applies the command.
     static void ask(
             List<Channel> members, long group, Command command, Duration atMost, Runnable done) {
         var request =
@@ -60,13 +60,13 @@ final class ColdRanges {
         }
     }
 
-    /// The last one runs `done`.
+    /// Counts the responses; the last one runs `done`.
     private record Answer(AtomicInteger left, Runnable done)
             implements StreamObserver<ForwardResponse> {
 
         @Override
         public void onNext(ForwardResponse response) {
-            // It says nothing.
+            // The response is empty.
         }
 
         @Override
@@ -82,7 +82,7 @@ final class ColdRanges {
         }
     }
 
-    /// Reads what a command will walk over, and runs `done`.
+    /// Prefetches the ranges that a command will scan, and runs `done`.
     interface Reader {
         void read(Command command, Runnable done);
     }

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 
-/// A directory with everything in it.
+/// Deletes a directory recursively.
 final class DirectoryTree {
 
     private DirectoryTree() {}

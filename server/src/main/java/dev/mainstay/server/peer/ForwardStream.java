@@ -18,17 +18,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Commands on their way to one leader, over one stream: what waits travels in one message.
+/// Forwards commands to one leader over one stream, batching those that wait into one message.
 ///
-/// The leader answers only what it lost; what was applied shows in this node's own apply. When the
-/// stream breaks, nobody knows about the rest. Fields are touched by the event loop only, unless
-/// they say otherwise.
+/// The leader responds only about commands that failed; success shows when this node applies them.
+/// When the stream breaks, the outcome of all outstanding commands is unknown. Only the event loop
+/// touches the fields, unless they say otherwise.
 final class ForwardStream implements ClientResponseObserver<ForwardRequest, ForwardResponse> {
 
     private static final int MESSAGE_COMMANDS_MAX = 512;
     private static final long MESSAGE_BYTES_MAX = 2L << 20;
 
-    /// Fewer are not worth looking for those that are over.
+    /// Below these sizes, finished commands are not worth sweeping out.
     private static final int OUTSTANDING_MIN = 1_024;
 
     private static final long OUTSTANDING_BYTES_MIN = 8L << 20;
@@ -46,7 +46,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
     private final Map<TxnId, Sent> outstanding = new HashMap<>();
     private int outstandingAtSweep = OUTSTANDING_MIN;
 
-    /// Of all commands in `outstanding`.
+    /// The total size of the commands in `outstanding`.
     private long outstandingBytes;
 
     private long bytesAtSweep = OUTSTANDING_BYTES_MIN;
@@ -68,7 +68,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
         return isBroken;
     }
 
-    /// Of the commands that are kept here, answered or not.
+    /// Returns the size of the commands that this stream still references, finished or not.
     long heldBytes() {
         return heldBytes;
     }
@@ -124,7 +124,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
         return message.build();
     }
 
-    /// Forgets the calls that were answered: nothing tells this stream of success.
+    /// Drops finished commands, because this stream is never told of a success.
     private void sweep() {
         if (outstanding.size() > outstandingAtSweep || outstandingBytes > bytesAtSweep) {
             outstanding.values().removeIf(sent -> sent.call.isOver());
@@ -147,7 +147,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
     }
 
     private static ProposalFailure lost(LostCommand lost) {
-        // That the leader stops is no reason to give up here: there will be another one.
+        // A leader that shuts down is no reason to give up: there will be another one.
         var said = Reason.valueOf(lost.getReason());
         var reason = said == Reason.SHUTTING_DOWN ? Reason.NOT_LEADER : said;
         return lost.getUnknown() ? new Unknown(reason) : new Refused(reason, null);
@@ -163,7 +163,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
         broken();
     }
 
-    /// Any thread: the leader is another one now.
+    /// Closes the stream, because the leader has changed. Any thread.
     void cut() {
         isBroken = true;
         eventLoop.execute(() -> {

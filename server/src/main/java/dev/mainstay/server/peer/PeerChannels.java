@@ -19,8 +19,8 @@ final class PeerChannels {
         return byAddress.computeIfAbsent(address, connect);
     }
 
-    /// gRPC waits up to two minutes before it tries a lost connection again; a restarted member
-    /// must be found sooner.
+    /// Resets the backoff of failed connections. gRPC would wait up to two minutes, and a restarted
+    /// member must be found sooner.
     void reconnect() {
         for (var channel : byAddress.values()) {
             if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {

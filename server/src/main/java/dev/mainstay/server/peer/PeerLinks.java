@@ -35,9 +35,10 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// This node's links to the other members: asks, forwards, fetches.
+/// The client side of this node's gRPC calls to other members: terms, read indexes, forwarded
+/// commands, leases and checkpoints.
 ///
-/// Answers arrive on the event loop. What blocks says so.
+/// Callbacks run on the event loop.
 public final class PeerLinks implements Peers, PeerCalls {
 
     private final long group;
@@ -52,12 +53,12 @@ public final class PeerLinks implements Peers, PeerCalls {
 
     private final Map<Member, TermStream> terms = new ConcurrentHashMap<>();
 
-    /// Any thread.
+    /// The lease requests in flight. Any thread.
     private final Set<Question> questions = ConcurrentHashMap.newKeySet();
 
-    /// @param connect makes a channel to an address whose callbacks run on the event loop
-    /// @param requestTimeout for terms and read indexes
-    /// @param diskReserveBytes that fetched checkpoints leave free
+    /// @param connect creates a channel whose callbacks run on the event loop
+    /// @param requestTimeout the timeout of term and read index requests
+    /// @param diskReserveBytes the disk space that fetched checkpoints leave free
     public PeerLinks(
             long group,
             Function<String, ManagedChannel> connect,
@@ -71,7 +72,7 @@ public final class PeerLinks implements Peers, PeerCalls {
         this.diskReserveBytes = diskReserveBytes;
     }
 
-    /// For what other parts of the node ask of a member by calls of their own.
+    /// Returns the channel to a member, for parts of the node that have their own gRPC services.
     public Channel channel(Member member) {
         return channels.to(member.grpcAddress());
     }
@@ -165,7 +166,7 @@ public final class PeerLinks implements Peers, PeerCalls {
         }
     }
 
-    /// Whether a checkpoint is on its way here.
+    /// Returns whether a checkpoint is being downloaded.
     public boolean isFetching() {
         return fetches.get() > 0;
     }
@@ -220,8 +221,8 @@ public final class PeerLinks implements Peers, PeerCalls {
         stub(leader, timeout).lease(request, question);
     }
 
-    /// About a lease. Ends when another member leads: the one that was asked may be silent for
-    /// long.
+    /// A lease request. It is cancelled when the leader changes, because the old leader may stay
+    /// silent for long.
     private final class Question implements ClientResponseObserver<LeaseRequest, LeaseResponse> {
 
         private final MemberId leader;
@@ -312,7 +313,7 @@ public final class PeerLinks implements Peers, PeerCalls {
                         Kind.valueOf(response.getKind()), response.getMessage());
             }
         } catch (StatusRuntimeException e) {
-            // Whoever leads next knows whether it was done.
+            // The next leader knows whether the operation was done.
             boolean isGone = e.getStatus().getCode() == Status.Code.UNAVAILABLE;
             throw new LogOperationException(
                     isGone ? Kind.NOT_LEADER : Kind.FAILED,
@@ -339,7 +340,7 @@ public final class PeerLinks implements Peers, PeerCalls {
         }
     }
 
-    /// Ends waits for reconnection: a member that comes back is asked at once. Called every moment.
+    /// Retries failed connections now, so that a restarted member is reached at once. Called often.
     public void reconnect() {
         channels.reconnect();
     }
@@ -354,7 +355,7 @@ public final class PeerLinks implements Peers, PeerCalls {
         channels.close();
     }
 
-    /// The answer to a unary call, or why there is none.
+    /// Receives the response to a unary call, or the reason for its failure.
     private record Single<T>(Consumer<T> answer, Consumer<String> failure)
             implements StreamObserver<T> {
 

@@ -3,7 +3,7 @@ package dev.mainstay.server.peer;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 
-/// Our values as messages, and back.
+/// Converts members to and from their protobuf messages.
 final class PeerMessages {
 
     private PeerMessages() {}

@@ -31,11 +31,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// What this member answers to the others. Event loop; what blocks goes to the storage threads.
+/// The server side of the gRPC calls between members. Runs on the event loop; blocking work goes to
+/// other threads.
 public final class PeerService extends PeerGrpc.PeerImplBase {
 
-    /// What this node has to take: a batch of forwarded commands of 2 MB, the last of which may be
-    /// the largest that the log takes.
+    /// Large enough for a 2 MB batch of forwarded commands whose last command has the log's maximum
+    /// size.
     public static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     private static final Status FOREIGN =
@@ -71,8 +72,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         return true;
     }
 
-    /// Runs on the event loop, like the cancellation of a call, so a caller that has gone gets no
-    /// answer.
+    /// Sends a response unless the call was cancelled. Runs on the event loop, like the
+    /// cancellation.
     private static <T> void answer(StreamObserver<T> observer, T value) {
         if (isCancelled(observer)) {
             return;
@@ -101,7 +102,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         if (!request.getMember().isEmpty() && !request.getMember().equals(self.toString())) {
             throw Status.NOT_FOUND.withDescription("this is " + self).asRuntimeException();
         }
-        // Read now, after the question has come: that is what makes the answer a proof.
+        // The term is read after the request has arrived, which makes the response a proof.
         var standing = log.standing();
         if (standing.role() == Role.STOPPED || standing.role() == Role.JOINING) {
             throw Status.UNAVAILABLE
@@ -111,14 +112,14 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         return TermResponse.newBuilder().setTerm(standing.term()).build();
     }
 
-    /// Answers [TermStream], beside [#bindService].
+    /// Returns the service for [TermStream], to register beside [#bindService].
     public ServerServiceDefinition terms() {
         return ServerServiceDefinition.builder(TermStream.SERVICE)
                 .addMethod(TermStream.ASK, ServerCalls.asyncBidiStreamingCall(this::answerTerms))
                 .build();
     }
 
-    /// Answers [ColdRanges], beside [#bindService].
+    /// Returns the service for [ColdRanges], to register beside [#bindService].
     public ServerServiceDefinition coldRanges() {
         return ColdRanges.definition(
                 group,
@@ -164,7 +165,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         if (isForeign(request.getGroup(), answer)) {
             return;
         }
-        // Never passed on: two members that take each other for the leader would ask for ever.
+        // Never forwarded: two members that take each other for the leader would loop forever.
         log.commitAwaited();
         log.readIndexHere(result -> {
             var response = ReadIndexResponse.newBuilder();
@@ -176,8 +177,9 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         });
     }
 
-    /// Only a leader that has proved that it leads says so. A member that a change under way would
-    /// remove still takes part, as the change may fail.
+    /// Tells a member whether it is still in the group. Only a leader that has proved its
+    /// leadership gives a definite answer. A member that a pending change would remove still
+    /// counts, because the change may fail.
     @Override
     public void takesPart(TakesPartRequest request, StreamObserver<TakesPartResponse> answer) {
         if (isForeign(request.getGroup(), answer)) {
@@ -214,7 +216,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
             @Override
             public void onError(Throwable t) {
-                // The sender went away; what is in the log takes its course.
+                // The sender is gone; commands already in the log are applied anyway.
             }
 
             @Override
@@ -224,7 +226,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         };
     }
 
-    /// What is in the log must be readable for every member, so it is read here first.
+    /// Proposes a forwarded command. It is decoded first, because every member must be able to read
+    /// what is in the log.
     private void propose(ForwardedCommand forwarded, LostCommands back) {
         if (back.isOver) {
             return;
@@ -253,7 +256,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         };
     }
 
-    /// Lost commands on their way back: any thread adds, the event loop sends and ends.
+    /// Reports failed commands to their sender: any thread adds, the event loop sends and closes.
     private static final class LostCommands {
         private final ConcurrentLinkedQueue<LostCommand> waiting = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -389,7 +392,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     }
 
     private void operate(Operation operation, StreamObserver<PeerOperationResponse> answer) {
-        // Minutes at worst: a thread of its own.
+        // A thread of its own, because this can take minutes.
         Thread.ofVirtual()
                 .name("membership")
                 .start(() -> {
@@ -403,7 +406,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
                     } catch (InterruptedException e) {
                         response.setKind(Kind.FAILED.name()).setMessage("interrupted");
                     } catch (IllegalArgumentException e) {
-                        // Not an id, or not an address.
+                        // A malformed id or address.
                         response.setKind(Kind.FAILED.name())
                                 .setMessage(String.valueOf(e.getMessage()));
                     }

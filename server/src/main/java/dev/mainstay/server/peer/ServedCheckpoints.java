@@ -21,13 +21,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Checkpoints of this member's state that others are fetching. Each is kept for a while after the
-/// last request, so that a broken transfer can go on.
+/// The checkpoints of this member's state that other members are fetching. Each is kept for a while
+/// after the last request, so that a broken transfer can resume.
 ///
-/// Storage threads open and close, a virtual thread per transfer reads.
+/// Opening and closing block; each transfer has a virtual thread.
 public final class ServedCheckpoints {
 
-    /// After the last request for a checkpoint.
+    /// How long a checkpoint is kept after the last request.
     public static final Duration KEPT = Duration.ofSeconds(60);
 
     private static final int CHUNK_BYTES = 1 << 18;
@@ -40,13 +40,13 @@ public final class ServedCheckpoints {
     private final Executor eventLoop;
     private final LogHolds holds;
 
-    /// Guarded by `this`, as the times of last use.
+    /// Guarded by `this`, like the next field.
     private final Map<String, Shelved> shelved = new HashMap<>();
 
     private final Map<String, Long> usedAt = new HashMap<>();
 
-    /// @param bytesPerSecond limit of one transfer, 0 = none
-    /// @param holds where the log after the checkpoints is kept
+    /// @param bytesPerSecond the rate limit of one transfer; 0 for none
+    /// @param holds keeps the log after each checkpoint from being purged
     public ServedCheckpoints(
             Path parent,
             Supplier<Store> store,
@@ -63,7 +63,8 @@ public final class ServedCheckpoints {
         Files.createDirectories(parent);
     }
 
-    /// Blocking, seconds for a large state.
+    /// Returns the checkpoint `earlier` if it still exists, else creates one. Blocks for seconds on
+    /// a large state.
     OpenCheckpointResponse open(String earlier) throws IOException {
         // This does not count as use: a member that asks again and again because it has no space
         // must not keep the log from being purged.
@@ -88,7 +89,7 @@ public final class ServedCheckpoints {
     }
 
     private OpenCheckpointResponse write(String name, Path directory) throws IOException {
-        // Before it is written: the log must not be purged beyond it meanwhile.
+        // Hold the log first, so that it is not purged while the checkpoint is written.
         holds.hold(name, new LogIndex(store.get().durable().index()));
         var position = store.get().writeCheckpoint(directory);
         holds.hold(name, new LogIndex(position.index()));
@@ -129,7 +130,7 @@ public final class ServedCheckpoints {
         return found;
     }
 
-    /// Event loop: starts a transfer on a thread of its own.
+    /// Starts the transfer of one file on a thread of its own. Event loop.
     void read(ReadCheckpointRequest request, ServerCallStreamObserver<CheckpointChunk> chunks) {
         var found = find(request.getCheckpoint());
         boolean isListed =
@@ -155,14 +156,15 @@ public final class ServedCheckpoints {
             gone = shelved.remove(name);
             usedAt.remove(name);
         }
-        // Whoever has it all asks for the entries after it next.
+        // A member that has the whole checkpoint asks for the following entries next.
         holds.used(name);
         if (gone != null) {
             DirectoryTree.delete(gone.directory);
         }
     }
 
-    /// Forgets what nobody has asked for in a while. Storage thread, now and then.
+    /// Deletes the checkpoints that have not been requested for a while. Called periodically;
+    /// blocks.
     public void tidy() throws IOException {
         long now = System.nanoTime();
         Map<String, Long> uses;
@@ -176,7 +178,7 @@ public final class ServedCheckpoints {
         }
     }
 
-    /// One file on its way.
+    /// The transfer of one file.
     private final class Transfer implements Runnable {
         private final ReadCheckpointRequest request;
         private final Path file;

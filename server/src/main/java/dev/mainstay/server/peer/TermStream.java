@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Questions for one member's term, answered in their order. A call for each of them would cost
-/// both sides several times as much, and there is one for every few reads. Any thread.
+/// A stream of requests for one member's term, answered in order. There is one request for every
+/// few reads, and a unary call for each would cost both sides several times as much. Any thread.
 final class TermStream implements ClientResponseObserver<TermRequest, TermResponse> {
 
     static final String SERVICE = "mainstay.peer.Terms";
@@ -32,7 +32,8 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
                     .setResponseMarshaller(ProtoUtils.marshaller(TermResponse.getDefaultInstance()))
                     .build();
 
-    /// A member that does not know such streams may be updated at any time.
+    /// How long unary calls are used for a member whose build lacks this stream. It may be upgraded
+    /// at any time.
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private record Question(LongConsumer answer, long since) {}
@@ -47,11 +48,11 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
     private @Nullable ClientCallStreamObserver<TermRequest> call;
     private boolean isBroken;
 
-    /// When the member said that it does not know such streams.
+    /// When the member last reported that it lacks this stream.
     private @Nullable Long oldSince;
 
-    /// @param alone asks by a call of its own
-    /// @param timeoutNanos after which an answer that is missing breaks the stream
+    /// @param unaryCall requests the term by a unary call
+    /// @param timeoutNanos after which a missing response breaks the stream
     TermStream(TermRequest request, Consumer<LongConsumer> alone, long timeoutNanos) {
         this.request = request;
         this.alone = alone;
@@ -67,7 +68,7 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
         call = started;
     }
 
-    /// Whether another one should take its place.
+    /// Returns whether this stream should be replaced by a new one.
     synchronized boolean isOver() {
         return isBroken && (oldSince == null || System.nanoTime() - oldSince > OLD_NANOS);
     }

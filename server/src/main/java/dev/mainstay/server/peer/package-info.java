@@ -1,4 +1,5 @@
-/// Node-to-node gRPC: terms, read indexes, forwarded commands, checkpoints.
+/// The gRPC calls between members: terms, read indexes, forwarded commands, leases and checkpoints.
+/// [PeerLinks] is the client, and [PeerService] the server.
 @NullMarked
 package dev.mainstay.server.peer;
 

@@ -12,10 +12,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 
-/// Makes a data directory for the first member of a new cluster that does not begin empty.
+/// Creates the data directory for the first member of a new cluster that begins with data.
 ///
-/// All of it is made beside the directory's own files and moved there at the end, the permission to
-/// start last: a node never finds half of it.
+/// Everything is built in a subdirectory and moved into place at the end, the `bootstrap` file
+/// last, so a node never starts from half of it.
 public final class ClusterSeeding implements AutoCloseable {
 
     private final Path directory;
@@ -28,7 +28,7 @@ public final class ClusterSeeding implements AutoCloseable {
         Files.createDirectories(aside);
     }
 
-    /// Where the state must be put. It does not exist yet.
+    /// Returns the path at which the caller must put the state. It does not exist yet.
     public Path image() {
         return aside.resolve("image");
     }

@@ -20,11 +20,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Set;
 
-/// The way out of a lost majority: one member's state and all of its log become the beginning of a
-/// new cluster.
+/// Recovers from a lost majority: one member's state and its whole log become the start of a new
+/// cluster, like etcd's `--force-new-cluster`.
 ///
-/// A new one, since members of the old may come back and would elect each other. What the member
-/// had is kept, in [#KEPT].
+/// The cluster gets a new identity, because members of the old one may come back and elect each
+/// other. The member's old files are kept in [#KEPT].
 public final class MajorityRecovery {
 
     private static final String KEPT = "before-recovery";
@@ -43,7 +43,7 @@ public final class MajorityRecovery {
         var identity = Identity.claim(directory);
         identity.checkDisk(StoreDirectory.diskId(directory));
         try (var founding = new ClusterSeeding(directory)) {
-            // The old state is only read: should nobody agree, the member can still return.
+            // The old state is only read, so the member can still rejoin if the operator declines.
             try (var old = StateImage.open(StoreDirectory.open(directory).current())) {
                 var _ = old.writeCheckpoint(founding.image());
             }
@@ -72,7 +72,7 @@ public final class MajorityRecovery {
         }
     }
 
-    /// Nobody waits for an answer.
+    /// Applies the log's entries to a store, and discards their results.
     private record Replay(Store store) implements OfflineLog.Reader {
 
         @Override

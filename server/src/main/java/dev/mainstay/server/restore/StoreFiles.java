@@ -16,7 +16,7 @@ import dev.mainstay.statemachine.storage.StorageFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// Opens the state on disk.
+/// Opens the node's RocksDB store, and verifies received checkpoints.
 public final class StoreFiles implements GroupStateMachine.StoreOpener {
 
     private final RocksSettings settings;
@@ -57,7 +57,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
         try {
             return check(image);
         } catch (StorageFailure | MalformedBytesException e) {
-            // The sender's disk, not ours: no reason for this node to end.
+            // The sender's disk is at fault, so this node need not halt.
             throw new IOException("the checkpoint is damaged: " + e.getMessage(), e);
         }
     }
@@ -79,7 +79,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
 
     private static Store look(RocksByteStore bytes) {
         try {
-            // A feed of its own: nobody may hear of a state that is only looked at.
+            // A private feed, so that no watcher sees a state that is only being verified.
             return MvccStore.open(
                     bytes, new ChangeFeed(1), StoreSettings.DEFAULT, LeaseListener.NONE);
         } catch (RuntimeException e) {

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The file handles of the process. Connections and files share them, and a node that cannot open a
-/// file any more ends: clients get what is left beside a reserve. Any thread.
+/// Budgets the file descriptors of the process. Connections and files share them, and a node that
+/// cannot open a file halts, so clients get only what is left after a reserve. Any thread.
 public final class FileHandles {
 
     private static final Logger LOG = LoggerFactory.getLogger(FileHandles.class);
@@ -17,20 +17,20 @@ public final class FileHandles {
     private static final int STORE_FILES_MIN = 64;
     private static final int STORE_FILES_MAX = 512;
 
-    /// For files of the log, other members, and what comes between two counts.
+    /// Reserved for log files, connections to members, and whatever opens between two counts.
     private static final int OTHERS = 64;
 
-    /// To count means to read a directory.
+    /// Counting reads a directory, so it is done only once for this many connections.
     private static final int ADMITTED_PER_COUNT = 16;
 
-    /// Those of this process. The JVM has raised its limit as far as the system allows.
+    /// The JVM has already raised the limit as far as the system allows.
     public static final FileHandles OF_PROCESS = ofProcess();
 
     private final LongSupplier open;
     private final long max;
     private final ThrottledWarnings complaints = new ThrottledWarnings();
 
-    /// Guarded by `this`, as those below.
+    /// Guarded by `this`, like the fields below.
     private long counted;
 
     private int admitted = ADMITTED_PER_COUNT;
@@ -50,20 +50,20 @@ public final class FileHandles {
                 : new FileHandles(() -> 0, Long.MAX_VALUE);
     }
 
-    /// How many files the store may keep open.
+    /// Returns how many files the store may keep open.
     public int storeFilesMax() {
         return Math.clamp(max / 4, STORE_FILES_MIN, STORE_FILES_MAX);
     }
 
-    /// Keeps handles from other clients for the HTTP port, which cannot ask [#admitsClient].
+    /// Reserves handles for the HTTP port, which cannot call [#admitsClient].
     ///
-    /// @return how many connections it may have: `wanted`, but a fifth of all handles at most
+    /// @return how many connections it may have: `wanted`, but at most a fifth of all handles
     public synchronized int setAsideForHttp(int wanted) {
         setAside = (int) Math.min(wanted, max / 5);
         return setAside;
     }
 
-    /// Whether one more connection of a client may stay open. It counts already.
+    /// Returns whether a client connection that was just accepted may stay open.
     public synchronized boolean admitsClient() {
         long limit = max - storeFilesMax() - OTHERS - setAside;
         if (admitted >= ADMITTED_PER_COUNT || counted + admitted >= limit) {
@@ -86,7 +86,7 @@ public final class FileHandles {
         return false;
     }
 
-    /// Figures for monitoring, by name.
+    /// Returns the metrics by name.
     public synchronized Map<String, Long> gauges() {
         return Map.of("open", open.getAsLong(), "max", max, "refused_connections", refused);
     }

@@ -29,8 +29,7 @@ public final class Journal {
 
     private Journal() {}
 
-    /// Sends what is said through the JDK's own loggers (gRPC does) into the journal. Once, at
-    /// start.
+    /// Routes `java.util.logging`, which gRPC uses, to the journal. Called once at startup.
     public static void open() {
         LogManager.getLogManager().reset();
         var root = java.util.logging.Logger.getLogger("");
@@ -38,9 +37,8 @@ public final class Journal {
         root.addHandler(new Forward());
     }
 
-    /// Writes down what was said, and ends the process: the last thing that one does which was
-    /// asked to end. It has done so, hence code 0; that of the signal would tell systemd of a
-    /// failure.
+    /// Flushes the journal and ends the process, as the last step of a requested shutdown. The exit
+    /// code is 0, because systemd would take the signal's code for a failure.
     public static void close() {
         haltSoon(0);
         stop();
@@ -51,8 +49,8 @@ public final class Journal {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }
 
-    /// Ends the process at once, with `line` as the journal's last line. For a process that cannot
-    /// serve: nothing is closed, no hook runs, nobody may log after it.
+    /// Ends the process at once, with `line` as the journal's last line. Nothing is closed, no
+    /// shutdown hook runs, and nothing is logged after it.
     public static void fatal(int exitCode, String line, @Nullable Throwable cause) {
         haltSoon(exitCode);
         try {
@@ -66,13 +64,13 @@ public final class Journal {
             new FileOutputStream(FileDescriptor.out)
                     .write((text + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
         } catch (IOException _) {
-            // Nobody reads the journal; the exit code must do.
+            // Standard output is closed; the exit code must do.
         } finally {
             Runtime.getRuntime().halt(exitCode);
         }
     }
 
-    /// The journal may lie on the very disk that hangs.
+    /// Halts after a few seconds in any case, because the journal may be on the disk that hangs.
     private static void haltSoon(int exitCode) {
         Thread.ofPlatform()
                 .daemon()
@@ -81,7 +79,7 @@ public final class Journal {
                     try {
                         Thread.sleep(LAST_WORDS_MAX);
                     } catch (InterruptedException _) {
-                        // Then now.
+                        // Halt at once.
                     }
                     Runtime.getRuntime().halt(exitCode);
                 });

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Under which names monitoring sees the node's figures, by Prometheus' conventions.
+/// Maps the node's internal metric names to names that follow Prometheus' conventions.
 ///
-/// A figure that was shown under another name before is shown under both for one release.
+/// A renamed metric is exported under both names for one release.
 final class MetricNames {
 
-    /// Of the figures that Ratis keeps per member.
+    /// Matches the metrics that Ratis keeps for each member.
     private static final Pattern OF_MEMBER =
             Pattern.compile("log\\.ratis\\.server\\.(.+)[._][0-9a-f]{16}_(\\w+)");
 
@@ -21,9 +21,9 @@ final class MetricNames {
         GAUGE
     }
 
-    /// @param figure prefix and name under which a part of the node has it
-    /// @param name what it is called after `mainstay.`; null: as the figure
-    /// @param scale to the unit in the name
+    /// @param figure the internal name, with its prefix
+    /// @param name the exported name after `mainstay.`; null to keep the internal one
+    /// @param scale converts the value to the unit in the name
     record Export(
             String figure,
             Kind kind,
@@ -149,7 +149,7 @@ final class MetricNames {
                 "Bytes of the log on disk.");
     }
 
-    /// Null for figures that are shown as they are.
+    /// Returns null for a metric that is exported unchanged.
     static @Nullable Export of(String figure) {
         var known = BY_FIGURE.get(figure);
         if (known != null) {

@@ -66,7 +66,7 @@ public final class Metrics implements Gauges {
         }
     }
 
-    /// Under the names that all of Prometheus' own clients give them.
+    /// Registers the process metrics under the names that Prometheus' own clients use.
     private void bind(UnixOperatingSystemMXBean system) {
         Gauge.builder(
                         "process.open.fds",
@@ -85,7 +85,7 @@ public final class Metrics implements Gauges {
                 .register(registry);
     }
 
-    /// Says whose metrics these are.
+    /// Registers `mainstay_build_info`.
     public void about(String member, String version) {
         Gauge.builder("mainstay.build.info", () -> 1)
                 .description("1; which member this is, and of which version.")
@@ -93,7 +93,7 @@ public final class Metrics implements Gauges {
                 .register(registry);
     }
 
-    /// As the kernel counts it; not a number where there is no such file.
+    /// Returns the resident memory from `/proc`; NaN on systems without it.
     private static double residentBytes() {
         try (var lines = Files.lines(Path.of("/proc/self/status"))) {
             return lines.filter(line -> line.startsWith("VmRSS:"))
@@ -121,8 +121,8 @@ public final class Metrics implements Gauges {
         sources.add(new Source(prefix, figures));
     }
 
-    /// A figure that its source no longer has is not shown: the last value of a member that was
-    /// removed would keep an alert firing, and hide the figure of a successor with the same name.
+    /// Returns all metrics. A metric that its source has dropped is unregistered: the last value of
+    /// a removed member would keep an alert firing, and hide a successor with the same name.
     public synchronized String scrape() {
         var current = new HashMap<String, Number>();
         for (var source : sources) {

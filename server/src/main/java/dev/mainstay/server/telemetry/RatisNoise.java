@@ -5,13 +5,14 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.util.Objects;
 
-/// Keeps out of the journal what Ratis says and nobody needs to know. Made by Logback; any thread.
+/// A Logback filter that drops harmless messages of Ratis. Any thread.
 ///
-/// - Dozens of times a second while a member fetches a checkpoint: that it refuses each message of
-///   the leader meanwhile.
-/// - As an error, of an entry that was applied while its leader stepped down: that it could not be
-///   answered. An entry that cannot be applied ends the node, which says so itself.
-/// - As an error, of a node that stops: that it takes no more entries.
+/// - That a member refuses the leader's appends while it fetches a checkpoint, dozens of times a
+///   second.
+/// - The error that an entry applied during a step-down could not be answered. An entry that really
+///   cannot be applied halts the node, with a message of its own.
+/// - The error that a stopping node accepts no more entries.
+/// - Repetitions of the same configuration.
 public final class RatisNoise extends Filter<ILoggingEvent> {
 
     private static final String DIVISION = "org.apache.ratis.server.RaftServer$Division";

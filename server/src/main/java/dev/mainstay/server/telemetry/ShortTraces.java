@@ -4,9 +4,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 
-/// What stands below a line of the journal: the stack trace of what went wrong. Of a warning of
-/// Ratis only the cause, in one line: it is about another member that stops, and where in Ratis
-/// that was noticed tells nobody anything. Made by Logback; any thread.
+/// A Logback converter that prints stack traces, but only the root cause for a warning of Ratis.
+/// Such a warning is about another member that stops, and its trace is useless. Any thread.
 public final class ShortTraces extends ThrowableProxyConverter {
 
     private static final String RATIS = "org.apache.ratis.";

@@ -1,7 +1,6 @@
-/// What a node says about itself: metrics and the journal.
+/// A node's metrics ([Metrics]) and log output ([Journal]).
 ///
-/// Any thread may record; a scrape runs on the HTTP server's threads. Must never hold up the thread
-/// that records.
+/// Any thread may record, and recording never blocks. A scrape runs on the HTTP server's threads.
 @NullMarked
 package dev.mainstay.server.telemetry;
 

@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/// Who is at the gRPC port with a certificate, whether they speak gRPC or HTTP/1.1. Any thread.
+/// Tracks the client certificates of the gRPC port's connections, gRPC or HTTP/1.1, audits them,
+/// and closes connections whose certificate is not trusted. Any thread.
 final class ClientCertificates {
 
     private static final String DOOR = "etcd";
@@ -31,12 +32,12 @@ final class ClientCertificates {
         this.tls = tls;
     }
 
-    /// For one connection, right behind what decrypts it.
+    /// Returns the handler for one connection, which goes right after the TLS handler.
     ChannelHandler reception() {
         return new Reception();
     }
 
-    /// Ends the connections of those whose certificates are taken no more.
+    /// Closes the connections whose certificates are no longer trusted.
     void look() {
         open.forEach((connection, shown) -> {
             if (!tls.isTrusted(shown)) {
@@ -60,8 +61,8 @@ final class ClientCertificates {
                 : "-";
     }
 
-    /// Looks at the certificate before the first byte passes: the handshake does not, when it
-    /// resumes an earlier session. On the connection's event loop.
+    /// Checks the certificate before the first byte passes, because a handshake that resumes an
+    /// earlier session does not. Runs on the connection's event loop.
     private final class Reception extends ChannelInboundHandlerAdapter {
 
         @Override

@@ -6,9 +6,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
-/// Refuses requests that are meant for another cluster: this node may have been given an address of
-/// that one's, and a client would take what it wrote here for written there. Those that do not say
-/// which cluster they mean are served.
+/// Refuses requests that name another cluster's id. This node may have taken over an address of
+/// that cluster, and the client would write to the wrong database. Requests without a cluster id
+/// are served.
 final class ClusterIdCheck implements ServerInterceptor {
 
     private static final Metadata.Key<String> CLUSTER =

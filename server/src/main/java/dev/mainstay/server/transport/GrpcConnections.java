@@ -16,11 +16,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The gRPC port's open connections, by which all of them can be ended. gRPC calls it on their
+/// Tracks the gRPC port's open connections, so that all of them can be closed. Called on their
 /// event loop.
 final class GrpcConnections extends ServerTransportFilter {
 
-    /// There for who has shown a token.
+    /// Present on a connection that has authenticated with a join token.
     private static final Attributes.Key<Boolean> NEWCOMER =
             Attributes.Key.create("dev.mainstay.newcomer");
 
@@ -37,7 +37,7 @@ final class GrpcConnections extends ServerTransportFilter {
         return known;
     }
 
-    /// Stands before all services: who has a token may join, and do nothing else.
+    /// Intercepts all calls: a client with a join token may call only the join service.
     <Q, A> ServerCall.Listener<Q> admit(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         if (call.getAttributes().get(NEWCOMER) == null
@@ -61,9 +61,9 @@ final class GrpcConnections extends ServerTransportFilter {
         return open.size();
     }
 
-    /// Ends all, below gRPC, so that the calls on them end as unavailable and their clients go on
-    /// at another node. gRPC itself would cancel each call, and a cancelled call is one that its
-    /// own client no longer wanted: etcd's clients do not repeat it.
+    /// Closes all connections below gRPC, so that their calls fail as UNAVAILABLE and clients retry
+    /// at another node. gRPC itself would cancel each call, and etcd's clients do not retry a
+    /// cancelled call.
     void hangUp() {
         var all = List.copyOf(open);
         all.forEach(PortUnification::hangUp);

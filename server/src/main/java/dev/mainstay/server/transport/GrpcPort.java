@@ -32,12 +32,12 @@ public final class GrpcPort {
 
     private static final int PEER_MESSAGE_BYTES_MAX = 16 << 20;
 
-    /// An application that opens ever more watches and ends none of them holds up itself: its next
-    /// calls wait. Six times as many are more than a node's heap.
+    /// Stalls the further calls of an application that leaks watches. Six times as many calls would
+    /// exceed a node's heap.
     private static final int CONNECTION_CALLS_MAX = 50_000;
 
-    /// Netty would read a megabyte from each of many connections before any is closed that is too
-    /// much.
+    /// By default Netty would read a megabyte from each of many connections before [RequestBudget]
+    /// could close any.
     private static final RecvByteBufAllocator ONE_READ_A_TURN =
             new AdaptiveRecvByteBufAllocator(64, 2 << 10, 32 << 10).maxMessagesPerRead(1);
 
@@ -64,7 +64,7 @@ public final class GrpcPort {
         sameCluster = new ClusterIdCheck(clusterId);
     }
 
-    /// A connection to another member.
+    /// Creates a connection to another member.
     public ManagedChannel connect(String address) {
         var builder = NettyChannelBuilder.forTarget(address);
         var encryption = tls == null ? null : tls.members();
@@ -77,7 +77,8 @@ public final class GrpcPort {
                 .channelType(threads.clientChannel())
                 .directExecutor()
                 .maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
-                // Finds a peer that vanished without a word; the peers allow it.
+                // Detects a peer that vanished without closing; the peers permit such frequent
+                // pings.
                 .keepAliveTime(2, TimeUnit.SECONDS)
                 .keepAliveTimeout(2, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
@@ -86,9 +87,9 @@ public final class GrpcPort {
                 .build();
     }
 
-    /// A call to a peer serves many clients' calls at once, so it must not end with the one that
-    /// happened to start it: without this it would inherit that call's gRPC context, and with it
-    /// its cancellation and its deadline.
+    /// Starts calls to peers in the root gRPC context. Such a call serves many clients at once, so
+    /// it must not inherit the cancellation and deadline of the client call that happened to start
+    /// it.
     private static final class OfNobody implements ClientInterceptor {
 
         @Override
@@ -103,8 +104,8 @@ public final class GrpcPort {
         }
     }
 
-    /// Opens the port: gRPC for all `services`, and HTTP/1.1 by `gateway`, which is given those in
-    /// `json`.
+    /// Opens the port. It serves all `services` by gRPC, and those in `json` also by HTTP/1.1
+    /// through `gateway`.
     public void open(
             InetSocketAddress address,
             List<ServerServiceDefinition> services,
@@ -144,7 +145,7 @@ public final class GrpcPort {
                         .maxInboundMessageSize(messageBytesMax)
                         .permitKeepAliveTime(1, TimeUnit.SECONDS)
                         .permitKeepAliveWithoutCalls(true)
-                        // Without a call: its client comes back when it has one.
+                        // Idle means without calls; the client reconnects for its next one.
                         .maxConnectionIdle(10, TimeUnit.MINUTES)
                         .keepAliveTime(2, TimeUnit.HOURS)
                         .keepAliveTimeout(20, TimeUnit.SECONDS);
@@ -154,7 +155,7 @@ public final class GrpcPort {
         server = builder.build().start();
     }
 
-    /// Ends connections whose other side has shown what is taken no more.
+    /// Closes the connections whose certificates are no longer trusted.
     public void look() {
         if (tls != null) {
             tls.guests().look();
@@ -167,14 +168,14 @@ public final class GrpcPort {
                 .toList();
     }
 
-    /// The number that it has, also where the address left it open.
+    /// Returns the bound port number, even if the address asked for any free one.
     int number() {
         return server == null ? 0 : server.getPort();
     }
 
-    /// Clients are sent elsewhere, and those that have called before they heard it are answered.
+    /// Sends GOAWAY, and answers the calls that clients sent before they received it.
     ///
-    /// @param deadline as of [System#nanoTime]
+    /// @param deadline by [System#nanoTime]
     public void drain(long deadline) throws InterruptedException {
         if (server != null) {
             server.shutdown();

@@ -20,11 +20,11 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// TLS on the gRPC port and on the way to other nodes' gRPC ports.
+/// TLS on the gRPC port and on connections to other nodes' gRPC ports.
 ///
-/// @param server what clients meet
-/// @param members null while other nodes are spoken to in plain text
-/// @param isRequired whether other machines must use it
+/// @param server the context for incoming connections
+/// @param members the context for connections to other nodes; null while they use plain text
+/// @param isRequired whether other machines must use TLS
 public record GrpcTls(
         SslContext server,
         @Nullable SslContext members,
@@ -33,7 +33,7 @@ public record GrpcTls(
 
     private static final int HANDSHAKE = 0x16;
 
-    /// Null if there is no TLS.
+    /// Returns null if TLS is not configured.
     public static @Nullable GrpcTls of(@Nullable Tls tls, NodeConfig.Security security)
             throws IOException {
         if (tls == null) {
@@ -50,7 +50,7 @@ public record GrpcTls(
                                         Protocol.ALPN,
                                         SelectorFailureBehavior.NO_ADVERTISE,
                                         SelectedListenerFailureBehavior.ACCEPT,
-                                        // Whoever can speak both is no gRPC client.
+                                        // A client that offers both is not a gRPC client.
                                         List.of("http/1.1", "h2")))
                         .build();
         var client =
@@ -66,7 +66,7 @@ public record GrpcTls(
                 new ClientCertificates(tls));
     }
 
-    /// Stands first on a new connection and finds out whether it is encrypted.
+    /// Returns the first handler of a new connection, which detects whether it uses TLS.
     ChannelHandler door() {
         return new Door(server, isRequired, guests.reception());
     }

@@ -3,11 +3,11 @@ package dev.mainstay.server.transport;
 import dev.mainstay.server.telemetry.Journal;
 import org.jspecify.annotations.Nullable;
 
-/// The end of a process that must not serve any more: one clear line, and no clean-up that could
+/// Ends a process that must not serve any more, with one clear log line and no cleanup that could
 /// make things worse. Any thread.
 public final class Halt {
 
-    /// As `sysexits.h` has it: input/output error.
+    /// `EX_IOERR` of `sysexits.h`.
     private static final int CODE = 74;
 
     private Halt() {}

@@ -25,14 +25,14 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The threads of a node, all but Raft's own and the virtual ones.
+/// The event loop, the storage threads, the timer and the upkeep threads of a node.
 public final class NodeThreads {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
     private static final int STORAGE_QUEUE_MAX = 10_000;
     private static final int READS_SECONDS_MAX = 5;
 
-    /// Each may hold an answer of 64 MB.
+    /// Each thread may hold a response of 64 MB.
     private static final int STORAGE_THREADS_MAX = 4;
 
     private final EventLoopGroup loops;
@@ -45,7 +45,7 @@ public final class NodeThreads {
         loops =
                 new MultiThreadIoEventLoopGroup(
                         1,
-                        // Netty finds what belongs to a thread faster in one of its own kind.
+                        // Netty's thread-locals are faster on its own kind of thread.
                         new DefaultThreadFactory("event-loop", true),
                         Epoll.isAvailable()
                                 ? EpollIoHandler.newFactory()
@@ -83,7 +83,8 @@ public final class NodeThreads {
         return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
-    /// Runs at once what comes from the event loop itself, and queues the rest.
+    /// Returns an executor that runs a task at once if called on the event loop, and queues it
+    /// otherwise.
     public Executor eventLoop() {
         return run -> {
             if (loop.inEventLoop()) {
@@ -98,7 +99,7 @@ public final class NodeThreads {
         return timer;
     }
 
-    /// For what is rare, may take long, and must not wait until clients leave a thread free.
+    /// Runs a task on a new thread: for rare, slow work that must not queue behind clients' reads.
     public void upkeep(Runnable run) {
         Thread.ofPlatform()
                 .daemon()
@@ -115,7 +116,8 @@ public final class NodeThreads {
                 });
     }
 
-    /// From now on upkeep may find closed what it needs.
+    /// Marks the node as stopping. Upkeep tasks may fail from now on, because their resources are
+    /// closed.
     public void beginEnd() {
         isEnding = true;
     }
@@ -128,7 +130,7 @@ public final class NodeThreads {
         return storage;
     }
 
-    /// Reads that still wait are given up. Before what they read is closed.
+    /// Drops the queued reads and waits for the running ones. Call it before closing the store.
     public void closeStorage() {
         storage.shutdownNow();
         try {

@@ -13,19 +13,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Calls whose answers have not left yet, without streams. A node that stops waits for them, and
-/// for those that clients send before they hear that they shall go elsewhere.
+/// Counts the unary calls that are not answered yet. A stopping node waits for them, and for those
+/// that clients send before they receive GOAWAY.
 final class OpenCalls extends ServerStreamTracer.Factory {
 
-    /// A client with a stream is taken to have heard it if it has sent nothing for so long.
+    /// A client with an open stream is assumed to have received GOAWAY after this much silence.
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final AtomicInteger open = new AtomicInteger();
 
-    /// How many streams each connection has that has any, by the address of its client.
+    /// The number of open streams by client address; no entry for none.
     private final Map<SocketAddress, Integer> streams = new ConcurrentHashMap<>();
 
-    /// As of [System#nanoTime]. Volatile: written by the event loop, and when the wait begins.
+    /// By [System#nanoTime]. Volatile: written by the event loop, and when the wait begins.
     private volatile long lastBegun = System.nanoTime();
 
     @Override
@@ -64,12 +64,12 @@ final class OpenCalls extends ServerStreamTracer.Factory {
         }
     }
 
-    /// To be called once GOAWAY was sent. gRPC closes a connection without streams when its client
-    /// has confirmed the GOAWAY and has all answers, so that is waited for. A connection with a
-    /// stream stays open, and only its silence tells.
+    /// Waits for the calls to end, after GOAWAY was sent. gRPC closes a connection without streams
+    /// once its client has confirmed the GOAWAY and has all responses. A connection with a stream
+    /// stays open, so only its silence shows that it is done.
     ///
-    /// @param connections counts those that are open
-    /// @param deadline as of [System#nanoTime]
+    /// @param connections counts the open connections
+    /// @param deadline by [System#nanoTime]
     void awaitEnd(IntSupplier connections, long deadline) throws InterruptedException {
         lastBegun = System.nanoTime();
         while (System.nanoTime() - deadline < 0 && isBusy(connections.getAsInt())) {

@@ -20,39 +20,39 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Bounds what requests on the gRPC port take until they have come whole, and the large one of a
-/// call that has only one until it is answered.
+/// Limits the memory of partly received requests on the gRPC port, and of large unary requests
+/// until they are answered.
 ///
-/// gRPC keeps a call and what has come of its request until its client sends the rest, however long
-/// that takes: clients that stop in the middle would use up the memory that the process has. Where
-/// it would be too much, the connection of the oldest request is closed: others take milliseconds.
+/// gRPC keeps a call and its partial request until the client sends the rest, however long that
+/// takes, so stalled clients could exhaust the memory. Over the limit, the connection of the oldest
+/// request is closed: a healthy request takes milliseconds.
 ///
-/// It has to trace and to intercept the port's calls.
+/// Must be registered both as stream tracer and as interceptor.
 final class RequestBudget extends ServerStreamTracer.Factory implements ServerInterceptor {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestBudget.class);
 
     private static final Context.Key<Request> REQUEST = Context.key("request");
 
-    /// For some eighty of the largest requests at once.
+    /// Enough for about eighty of the largest requests at once.
     private static final long BYTES_MAX = 128L << 20;
 
-    /// What a call takes beside its headers and its request, or somewhat less: a client that begins
-    /// as many calls as a connection may have is no rude one, though their requests have to wait.
+    /// The overhead of a call besides its headers and request, rounded down so that a client may
+    /// begin as many calls as a connection allows without being disconnected.
     private static final long CALL_BYTES = 2 << 10;
 
     private static final long LARGE_BYTES_MIN = 32 << 10;
 
     private final Consumer<Attributes> hangUp;
 
-    /// Guarded by `this`, as the total. The oldest come first.
+    /// Oldest first. Guarded by `this`, like `total`.
     private final LinkedHashSet<Request> requests = new LinkedHashSet<>();
 
     private long total;
 
     private final ThrottledWarnings complaints = new ThrottledWarnings();
 
-    /// @param hangUp ends the connection with these attributes
+    /// @param hangUp closes the connection with these attributes
     RequestBudget(Consumer<Attributes> hangUp) {
         this.hangUp = hangUp;
     }
@@ -79,7 +79,7 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         };
     }
 
-    /// Counts `bytes` for `request`, and returns the connection that has to go for it, if any.
+    /// Charges `bytes` to `request`, and returns the connection to close if that exceeds the limit.
     private synchronized @Nullable Attributes count(Request request, long bytes) {
         requests.add(request);
         total += bytes - request.counted;
@@ -115,7 +115,8 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         }
     }
 
-    /// Of a stream the one that is coming, if any. gRPC calls it on the connection's event loop.
+    /// Traces one call's request; for a stream, the message being received. Called on the
+    /// connection's event loop.
     private final class Request extends ServerStreamTracer {
 
         private final long callBytes;
@@ -124,10 +125,10 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
 
         private boolean isOnlyOne;
 
-        /// That have come.
+        /// The bytes received so far.
         private long bytes;
 
-        /// Written by the budget only. 0 while it does not count.
+        /// The bytes charged to the budget, or 0. Written by the budget only.
         private volatile long counted;
 
         Request(long callBytes) {
@@ -143,7 +144,7 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         public void serverCallStarted(ServerCallInfo<?, ?> call) {
             connection = call.getAttributes();
             isOnlyOne = call.getMethodDescriptor().getType().clientSendsOneMessage();
-            // A stream may say nothing for as long as it likes.
+            // A stream may stay silent indefinitely.
             if (isOnlyOne) {
                 count();
             }
@@ -173,7 +174,7 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
             }
         }
 
-        /// And its client has said that it is all: only then does a call begin its work.
+        /// Called when the client has half-closed the call, which only then begins its work.
         void hasCome() {
             if (bytes < LARGE_BYTES_MIN) {
                 over();

@@ -1,4 +1,5 @@
-/// The gRPC port with its limits and TLS, the node's threads, and the fatal exit of the process.
+/// The gRPC port with its limits and TLS ([GrpcPort]), the node's threads ([NodeThreads]), and the
+/// fatal exit of the process ([Halt]).
 @NullMarked
 package dev.mainstay.server.transport;
 

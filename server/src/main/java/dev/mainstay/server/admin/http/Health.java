@@ -12,12 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// What Patroni's health paths ask, answered for this node at this moment.
-///
-/// For one thread.
+/// Evaluates Patroni's health checks for this node at one moment. Not thread-safe.
 final class Health {
 
-    /// Twice that is less than those who ask wait for an answer.
+    /// The timeout of the leadership proof. Twice this is still less than a load balancer's
+    /// timeout.
     private static final Duration PROOF = Duration.ofMillis(400);
 
     private final Gateway gateway;
@@ -25,10 +24,10 @@ final class Health {
     private final boolean isDeviant;
     private final boolean isStarting;
 
-    /// What [#isPrimary] has found; null before.
+    /// The cached result of [#isPrimary]; null before its first call.
     private @Nullable Boolean isProven;
 
-    /// @param gateway read once: one answer is about one moment
+    /// @param gateway its status is read once, so that a response describes one moment
     Health(Gateway gateway) {
         this.gateway = gateway;
         this.standing = gateway.standing();
@@ -36,11 +35,11 @@ final class Health {
         this.isStarting = gateway.isStarting();
     }
 
-    /// Whether the path's question is answered with yes (200) or no (503).
+    /// Returns whether a check passes (200) or fails (503).
     ///
-    /// Every follower that votes belongs to the quorum that acknowledges a commit, as under
-    /// Patroni's `synchronous_mode: quorum`. It is a synchronous standby, one that has every
-    /// acknowledged commit on disk, only where no majority exists without it.
+    /// Every voting follower belongs to the quorum that acknowledges a commit, as under Patroni's
+    /// `synchronous_mode: quorum`. It is a synchronous standby, which has every acknowledged commit
+    /// on disk, only if no majority exists without it.
     boolean isYes(HealthCheck check, HealthQuery query) {
         return switch (check) {
             case PRIMARY -> isPrimary();
@@ -58,9 +57,9 @@ final class Health {
         };
     }
 
-    /// Whether this node leads, and a majority says so at this moment. One that is cut off may take
-    /// itself for the leader for a while after another one was elected, and clients are sent to
-    /// whoever says yes here. Blocks for a moment.
+    /// Returns whether this node leads and a majority confirms it now. A leader that is cut off may
+    /// not notice for a while that another was elected, and clients are routed by this check.
+    /// Blocks briefly.
     private boolean isPrimary() {
         if (isProven == null) {
             isProven = !isDeviant && claimsToLead() && provesToLead();
@@ -68,7 +67,7 @@ final class Health {
         return isProven;
     }
 
-    /// What the node takes itself for, unless it was asked for a proof.
+    /// Returns the proven result if there is one, else whether this node believes that it leads.
     boolean leads() {
         return isProven == null ? claimsToLead() : isProven;
     }
@@ -82,7 +81,8 @@ final class Health {
         gateway.whenStrict(System.nanoTime() + PROOF.toNanos(), answer::complete);
         try {
             var readiness = answer.get(2 * PROOF.toMillis(), TimeUnit.MILLISECONDS);
-            // One that is slow to apply has proved it too. Another leader may have done so for it.
+            // A timeout while applying is a proof too. But the read index may have come from
+            // another leader, so check the term.
             var now = gateway.standing();
             return !(readiness instanceof Readiness.NoLeader)
                     && now.isLeader()
@@ -122,8 +122,9 @@ final class Health {
         return isQuorum(query) && gateway.membership().voters().size() == 2;
     }
 
-    /// Ready for clients: a leader that serves, or a follower that knows a leader and has caught
-    /// up, by default to within 1 MB as Patroni's `maximum_lag_on_failover`.
+    /// Returns whether the node is ready for clients: a serving leader, or a follower that knows a
+    /// leader and has caught up, by default to within 1 MB like Patroni's
+    /// `maximum_lag_on_failover`.
     boolean isReady(HealthQuery query) {
         return isPrimary()
                 || (isStandby()
@@ -131,7 +132,8 @@ final class Health {
                         && isWithin(OptionalLong.of(query.lag().orElse(1 << 20))));
     }
 
-    /// Without a leader nobody knows how much is missing: then any bound counts as missed.
+    /// Returns whether the lag is within a bound. Without a leader the lag is unknown, and exceeds
+    /// any bound.
     private boolean isWithin(OptionalLong lagMax) {
         return lagMax.isEmpty() || (standing.leader() != null && lagBytes() <= lagMax.getAsLong());
     }
@@ -148,7 +150,7 @@ final class Health {
         return bytes(gateway, lagEntries());
     }
 
-    /// So many entries, taken to be as large as entries were until now.
+    /// Estimates the size of some entries from the average size so far.
     static long bytes(Gateway gateway, long entries) {
         var position = gateway.store().position();
         return entries * Math.max(1, position.lsn() / Math.max(1, position.index() + 1));
@@ -158,7 +160,7 @@ final class Health {
         return standing;
     }
 
-    /// Patroni's word for the state of the database.
+    /// Returns Patroni's name for the state of the database.
     String state() {
         return switch (standing.role()) {
             case LEADER, FOLLOWER, CANDIDATE -> {

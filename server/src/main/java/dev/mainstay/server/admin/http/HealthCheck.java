@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// One question of Patroni's, under all the paths by which it may be asked.
+/// Patroni's health checks, each with all of its paths.
 enum HealthCheck {
     PRIMARY("/ /primary /master /leader /read-write"),
     STANDBY_LEADER("/standby-leader /standby_leader"),

@@ -9,11 +9,11 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What stands behind the question mark of a health check.
+/// The query parameters of a health check.
 ///
-/// @param lag bytes that the node may be behind; empty if it does not matter
-/// @param replicationState "" if it does not matter
-/// @param hasTags user-defined tags were asked for; nodes have none
+/// @param lag the bytes that the node may be behind; empty for no limit
+/// @param replicationState the required state; "" for any
+/// @param hasTags whether user-defined tags are required, which nodes never have
 record HealthQuery(OptionalLong lag, String replicationState, boolean hasTags) {
 
     static final HealthQuery NONE = new HealthQuery(OptionalLong.empty(), "", false);
@@ -21,7 +21,7 @@ record HealthQuery(OptionalLong lag, String replicationState, boolean hasTags) {
     private static final Pattern SIZE =
             Pattern.compile("(\\d{1,15}) ?(B|kB|MB|GB|TB)?", Pattern.CASE_INSENSITIVE);
 
-    /// Empty when a value makes no sense.
+    /// Parses a query string; empty if a value is invalid.
     static Optional<HealthQuery> parse(@Nullable String raw) {
         var values = values(raw == null ? "" : raw);
         var lag = values.get("lag");
@@ -55,7 +55,7 @@ record HealthQuery(OptionalLong lag, String replicationState, boolean hasTags) {
         }
     }
 
-    /// A number of bytes with PostgreSQL's units, as in `16MB`.
+    /// Parses a size with PostgreSQL's units, such as `16MB`.
     private static OptionalLong bytes(String text) {
         var size = SIZE.matcher(text);
         if (!size.matches()) {

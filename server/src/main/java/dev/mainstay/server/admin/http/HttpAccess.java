@@ -8,29 +8,29 @@ import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/// Who may hear more at the HTTP port than whether the node is well. May block.
+/// Decides who may read more than the health checks on the HTTP port. May block.
 ///
-/// @param tls null where the port speaks plain text
+/// @param tls null if the port uses plain text
 record HttpAccess(NodeConfig.Security security, MonitorAccess monitors, @Nullable Tls tls) {
 
-    /// What a request says of who asks.
+    /// The address and the credentials of a request.
     record Onlooker(
             InetAddress address,
             X509Certificate @Nullable [] shown,
             @Nullable String authorization,
             @Nullable String operator) {}
 
-    /// @param status HTTP's
+    /// @param status the HTTP status code
     record Objection(int status, String why) {}
 
-    /// Null if there is none.
+    /// Returns why the caller is refused; null if it is allowed.
     @Nullable Objection objection(Onlooker who) throws InterruptedException {
         var from = who.address().getHostAddress();
         if (security.isStranger(who.address())) {
             if (tls == null) {
                 return new Objection(403, "not without TLS: the gRPC port has /metrics by https");
             }
-            // Where passwords are asked for, these will do.
+            // If passwords are required, a password can replace the certificate.
             if (tls.asksClients()
                     && !isGuest(tls, who.shown())
                     && monitors.admit(null, null, from)) {
@@ -42,8 +42,8 @@ record HttpAccess(NodeConfig.Security security, MonitorAccess monitors, @Nullabl
                 : new Objection(401, MonitorAccess.FOR_WHOM);
     }
 
-    /// Who has a token may join, and do nothing else. A certificate may have been revoked since its
-    /// connection began.
+    /// Returns whether a chain is a trusted client certificate. A join token is good only for
+    /// joining, and a certificate may have been revoked since the connection began.
     private static boolean isGuest(Tls tls, X509Certificate @Nullable [] shown) {
         return shown != null && !JoinToken.isShown(shown) && tls.isTrusted(shown);
     }

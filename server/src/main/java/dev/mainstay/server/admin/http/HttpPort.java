@@ -71,7 +71,7 @@ public final class HttpPort implements AutoCloseable {
         return open(config, gateway, metrics, new Guards(MonitorAccess.ANYBODY, null));
     }
 
-    /// Who may look, and how.
+    /// The port's access control and encryption.
     ///
     /// @param tls null for plain text
     public record Guards(MonitorAccess monitors, @Nullable Tls tls) {}
@@ -86,7 +86,7 @@ public final class HttpPort implements AutoCloseable {
         return secure;
     }
 
-    /// Asks for a certificate, and lets in who has none: health checks are for all.
+    /// Requests a client certificate without requiring one, because health checks are open to all.
     private static final class Asking extends HttpsConfigurator {
 
         Asking(SSLContext tls) {
@@ -101,7 +101,8 @@ public final class HttpPort implements AutoCloseable {
         }
     }
 
-    /// The JDK's server takes its limits from properties, read once when its first class loads.
+    /// Sets the limits of the JDK's server, which reads these properties once, when its first class
+    /// loads.
     private static void bound(int connections) {
         System.setProperty("jdk.httpserver.maxConnections", String.valueOf(connections));
         System.setProperty("sun.net.httpserver.maxIdleConnections", String.valueOf(connections));
@@ -155,8 +156,8 @@ public final class HttpPort implements AutoCloseable {
         };
     }
 
-    /// @param isPasswordRead not for health checks: a wrong one is answered late, and a load
-    ///   balancer would take all nodes for dead
+    /// @param isPasswordRead false for health checks: a wrong password is answered with a delay,
+    ///   and a load balancer would take all nodes for dead
     private static HttpAccess.Onlooker onlooker(HttpExchange exchange, boolean isPasswordRead) {
         var headers = exchange.getRequestHeaders();
         return new HttpAccess.Onlooker(
@@ -166,7 +167,7 @@ public final class HttpPort implements AutoCloseable {
                 headers.getFirst(OperatorKey.HEADER));
     }
 
-    /// @param isTelling whether who asks may see `/patroni`
+    /// @param isDetailed whether the caller may see the body of `/patroni`
     private Answer check(String path, @Nullable String rawQuery, boolean isTelling) {
         var check = HealthCheck.find(path);
         var query = HealthQuery.parse(rawQuery);

@@ -2,7 +2,7 @@ package dev.mainstay.server.admin.http;
 
 import dev.mainstay.consensus.Role;
 
-/// Roles as operators read them, the same words as in `mainstay.v1`.
+/// The names of Raft roles for operators, the same as in `mainstay.v1`.
 final class RoleNames {
 
     private RoleNames() {}

@@ -18,7 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The JSON that the paths answer with: Patroni's shape, and what only we have under `mainstay`.
+/// Builds the JSON responses in Patroni's shape, with our own fields under `mainstay`.
 final class StatusPages {
 
     private static final DateTimeFormatter TIME =
@@ -40,7 +40,7 @@ final class StatusPages {
         return packaged == null ? "unpackaged" : packaged;
     }
 
-    /// What a health check tells those who may not see `/patroni`.
+    /// Returns the body of a health check for callers that may not see `/patroni`.
     static String brief(Health health) {
         return json(Map.of("state", health.state(), "role", role(health)));
     }
@@ -49,7 +49,7 @@ final class StatusPages {
         return health.leads() ? "primary" : "replica";
     }
 
-    /// This node, as on `/patroni` and under every health check.
+    /// Returns this node's status, the body of `/patroni` and of the health checks.
     String node(Health health) {
         var standing = health.standing();
         var page = new LinkedHashMap<String, Object>();
@@ -105,7 +105,7 @@ final class StatusPages {
         return own;
     }
 
-    /// All members, as on `/cluster`. Asks the others, so it may take a moment.
+    /// Returns the body of `/cluster`. Polls all members, so it may block briefly.
     String cluster() throws InterruptedException {
         var members = new ArrayList<Map<String, Object>>();
         for (var report : gateway.members().ask(ASK_MAX)) {
@@ -114,7 +114,8 @@ final class StatusPages {
         return json(Map.of("scope", scope(), "members", members));
     }
 
-    /// Who has led, as `patronictl history` shows it: timeline, position, reason, time, leader.
+    /// Returns the past leaders as `patronictl history` shows them: timeline, position, reason,
+    /// time, leader.
     String history() {
         var leaders = new ArrayList<Object>();
         for (var event : EventLog.all(gateway)) {
@@ -152,7 +153,7 @@ final class StatusPages {
             page.put("timeline", report.term());
         }
         if (!isLeader) {
-            // Patroni's word for a lag that nobody knows.
+            // Patroni's word for an unknown lag.
             page.put("lag", isDown ? "unknown" : Health.bytes(gateway, report.lag()));
         }
         return page;

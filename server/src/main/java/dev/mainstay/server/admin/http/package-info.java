@@ -1,8 +1,8 @@
 /// The HTTP port: Patroni's health checks, so that existing load balancers and probes work, and
-/// Prometheus metrics.
+/// Prometheus metrics. Start at [HttpPort].
 ///
-/// Each request runs on a virtual thread of its own; the number of connections is bounded. It only
-/// asks the gateway; nothing here changes anything.
+/// Each request runs on a virtual thread, and the number of connections is limited. All requests
+/// are read-only.
 @NullMarked
 package dev.mainstay.server.admin.http;
 
