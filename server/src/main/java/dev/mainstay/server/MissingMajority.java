@@ -41,7 +41,7 @@ final class MissingMajority {
             ledAt = System.nanoTime();
         } else if (System.nanoTime() - ledAt > WARN_AFTER_NANOS && warnings.isDue()) {
             var silent = new ArrayList<String>();
-            for (var report : gateway.members().ask(POLL_TIMEOUT)) {
+            for (var report : gateway.members().collectReports(POLL_TIMEOUT)) {
                 if (report.role().equals("down")) {
                     silent.add(report.member().id().name());
                 }

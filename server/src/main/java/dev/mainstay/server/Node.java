@@ -167,7 +167,7 @@ public final class Node implements AutoCloseable {
     }
 
     private void scheduleUpkeep(ExposureCheck exposure) {
-        threads.upkeep(() -> sql.warmUp(threads::isEnding));
+        threads.upkeep(() -> sql.warmUp(threads::isStopping));
         every(300, links::reconnect);
         every(10_000, this::deleteOldCheckpoints);
         every(10_000, this::publishAddresses);
@@ -253,7 +253,7 @@ public final class Node implements AutoCloseable {
                 VersionProvider.text(),
                 config.raft().freshnessInterval(),
                 config.limits().requestTimeout(),
-                new GroupGateway.Kept(
+                new GroupGateway.RetentionLimits(
                         kept.history(), kept.historyBytes(), kept.outcome(), kept.outcomes()));
     }
 
@@ -278,7 +278,7 @@ public final class Node implements AutoCloseable {
     }
 
     /// Opens the gRPC port, and returns the access rules and TLS for the HTTP port.
-    private HttpPort.Guards openGrpc() throws IOException {
+    private HttpPort.Security openGrpc() throws IOException {
         var scratch = config.directory().resolve("outgoing");
         var snapshot = new EtcdSnapshot(machine::store, identity.group(), scratch);
         var etcd =
@@ -286,7 +286,7 @@ public final class Node implements AutoCloseable {
                         gateway,
                         accounts,
                         config.limits(),
-                        () -> made(snapshot.make()),
+                        () -> made(snapshot.create()),
                         authenticators);
         every(SQL_UPKEEP_MILLIS, etcd::lookForDeviation);
         every(1_000, () -> etcd.lookAtAnswers(System.nanoTime()));
@@ -308,7 +308,7 @@ public final class Node implements AutoCloseable {
                                 metrics::scrape,
                                 etcd.messageBytesMax(),
                                 etcd.monitors()));
-        return new HttpPort.Guards(etcd.monitors(), httpTls());
+        return new HttpPort.Security(etcd.monitors(), httpTls());
     }
 
     /// Returns the gRPC services that are not part of etcd's API.
@@ -331,8 +331,8 @@ public final class Node implements AutoCloseable {
                                 new JoinService(gateway, config.directory()).definition(),
                                 new HealthStatusManager().getHealthService().bindService(),
                                 peers.bindService(),
-                                peers.terms(),
-                                peers.coldRanges(),
+                                peers.termService(),
+                                peers.readAheadService(),
                                 sqlDependencies.remoteSessions().definition()));
         services.addAll(certificates.services());
         return services;
@@ -343,12 +343,12 @@ public final class Node implements AutoCloseable {
         return grpc.methods();
     }
 
-    private static SnapshotSource.Made made(EtcdSnapshot.Made snapshot) {
+    private static SnapshotSource.Made made(EtcdSnapshot.SnapshotFile snapshot) {
         return new SnapshotSource.Made(snapshot.file(), snapshot.revision());
     }
 
     private void registerGauges() {
-        metrics.about(identity.member().name(), VersionProvider.text());
+        metrics.registerBuildInfo(identity.member().name(), VersionProvider.text());
         metrics.add("log", log::gauges);
         metrics.add("store", () -> machine.store().gauges());
         metrics.add("gateway", gateway::gauges);
@@ -364,7 +364,7 @@ public final class Node implements AutoCloseable {
     private void recheckCertificates() {
         if (tls != null) {
             tls.look();
-            grpc.look();
+            grpc.closeUntrusted();
             sql.closeUntrusted();
         }
     }
@@ -390,7 +390,7 @@ public final class Node implements AutoCloseable {
     /// Runs a task in 10 seconds on an upkeep thread, where it may block: closing a store flushes
     /// it. Does nothing if the node is stopping.
     private void runLater(Runnable run) {
-        if (!threads.isEnding()) {
+        if (!threads.isStopping()) {
             var _ = threads.timer().schedule(() -> threads.upkeep(run), 10, TimeUnit.SECONDS);
         }
     }
@@ -439,7 +439,7 @@ public final class Node implements AutoCloseable {
     private void deleteOldCheckpoints() {
         threads.upkeep(() -> {
             try {
-                checkpoints.tidy();
+                checkpoints.deleteUnused();
             } catch (IOException e) {
                 LOG.warn("an old checkpoint could not be deleted", e);
             }
@@ -450,7 +450,7 @@ public final class Node implements AutoCloseable {
     @Override
     public void close() {
         LOG.info("stops");
-        threads.beginEnd();
+        threads.markStopping();
         try {
             transferLeadership();
             sql.drain();

@@ -204,10 +204,12 @@ class LockedNodeTest {
                                 .build());
         var key = CertificateAuthority.newKeys().getPublic();
 
-        assertThat(JoinService.ask(channel, "n2", "db2", key)).containsKey("node.crt");
-        assertThat(JoinService.ask(channel, "n2", "db2", key)).containsKey("node.crt");
+        assertThat(JoinService.requestCertificate(channel, "n2", "db2", key))
+                .containsKey("node.crt");
+        assertThat(JoinService.requestCertificate(channel, "n2", "db2", key))
+                .containsKey("node.crt");
         assertThatThrownBy(() ->
-                        JoinService.ask(
+                        JoinService.requestCertificate(
                                 channel, "n3", "db3", CertificateAuthority.newKeys().getPublic()))
                 .hasMessageContaining("this token was used already");
 

@@ -81,7 +81,7 @@ class LostHostTest {
         var channel = Grpc.newChannelBuilder(at.address(), credentials.build()).build();
         try {
             assertThat(
-                            JoinService.ask(
+                            JoinService.requestCertificate(
                                     channel,
                                     "n0",
                                     "127.0.0.1",

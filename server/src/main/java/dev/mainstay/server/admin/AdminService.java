@@ -124,7 +124,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private List<MemberStatus> statuses() throws InterruptedException {
         var statuses = new ArrayList<MemberStatus>();
-        for (var report : gateway.members().ask(ASK_TIMEOUT)) {
+        for (var report : gateway.members().collectReports(ASK_TIMEOUT)) {
             statuses.add(status(report));
         }
         for (var view : gateway.members().list()) {

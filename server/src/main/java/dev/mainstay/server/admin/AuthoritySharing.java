@@ -105,11 +105,11 @@ public final class AuthoritySharing {
                 .addMethod(
                         OFFER,
                         (call, headers) -> {
-                            var shown =
+                            var chain =
                                     Tls.shown(
                                             call.getAttributes()
                                                     .get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-                            if (shown != null && tls.isMember(shown)) {
+                            if (chain != null && tls.isMember(chain)) {
                                 return handler.startCall(call, headers);
                             }
                             call.close(Status.UNAUTHENTICATED, new Metadata());

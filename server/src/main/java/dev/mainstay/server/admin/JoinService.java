@@ -51,7 +51,7 @@ public final class JoinService {
     private static final byte[] ABSENT = {};
     private static final long TIMEOUT_SECONDS = 10;
     private static final int CALLS_MAX = 3;
-    private static final Context.Key<X509Certificate> SHOWN = Context.key("shown");
+    private static final Context.Key<X509Certificate> CERTIFICATE = Context.key("shown");
 
     private static final MethodDescriptor<Struct, Struct> CERTIFY =
             MethodDescriptor.<Struct, Struct>newBuilder()
@@ -73,13 +73,13 @@ public final class JoinService {
     /// [CertificateAuthority#adopt] takes.
     ///
     /// @param host the name under which others reach the new node
-    public static Map<String, String> ask(
+    public static Map<String, String> requestCertificate(
             Channel channel, String node, String host, PublicKey key) {
         var encoded = Base64.getEncoder().encodeToString(key.getEncoded());
-        var question = struct(Map.of("node", node, "host", host, "key", encoded));
+        var request = struct(Map.of("node", node, "host", host, "key", encoded));
         for (int call = 1; ; call++) {
             try {
-                return ask(channel, question);
+                return requestCertificate(channel, request);
             } catch (StatusRuntimeException e) {
                 var why = e.getStatus().getCode();
                 if (call == CALLS_MAX
@@ -90,9 +90,9 @@ public final class JoinService {
         }
     }
 
-    private static Map<String, String> ask(Channel channel, Struct question) {
+    private static Map<String, String> requestCertificate(Channel channel, Struct request) {
         var options = CallOptions.DEFAULT.withDeadlineAfter(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        return fields(ClientCalls.blockingUnaryCall(channel, CERTIFY, options, question));
+        return fields(ClientCalls.blockingUnaryCall(channel, CERTIFY, options, request));
     }
 
     static Map<String, String> fields(Struct struct) {
@@ -117,16 +117,16 @@ public final class JoinService {
                 ServerServiceDefinition.builder(NAME)
                         .addMethod(CERTIFY, ServerCalls.asyncUnaryCall(this::certify))
                         .build();
-        return ServerInterceptors.intercept(service, new WhoAsks());
+        return ServerInterceptors.intercept(service, new CertificateInterceptor());
     }
 
-    private void certify(Struct question, StreamObserver<Struct> answer) {
-        var shown = SHOWN.get();
+    private void certify(Struct request, StreamObserver<Struct> answer) {
+        var token = CERTIFICATE.get();
         Thread.ofVirtual()
                 .name("joining")
                 .start(() -> {
                     try {
-                        answer.onNext(struct(admit(shown, question)));
+                        answer.onNext(struct(admit(token, request)));
                         answer.onCompleted();
                     } catch (StatusRuntimeException e) {
                         answer.onError(e);
@@ -139,13 +139,13 @@ public final class JoinService {
                 });
     }
 
-    private Map<String, String> admit(@Nullable X509Certificate shown, Struct question)
+    private Map<String, String> admit(@Nullable X509Certificate token, Struct request)
             throws IOException, InterruptedException {
         if (!CertificateAuthority.isIn(directory)) {
             throw refusal("this cluster has no authority of its own: copy certificates");
         }
         var authority = CertificateAuthority.open(directory);
-        var name = shown == null ? null : authority.token(shown);
+        var name = token == null ? null : authority.token(token);
         if (name == null) {
             throw refusal("this takes a token: mainstay token makes one");
         }
@@ -154,24 +154,24 @@ public final class JoinService {
                     "this member has no keys of the authority yet: join the one that made the"
                             + " token");
         }
-        var node = field(question, "node");
-        var host = field(question, "host");
-        var key = Base64.getDecoder().decode(field(question, "key"));
-        var said = authority.vouch(node, host, key);
+        var node = field(request, "node");
+        var host = field(request, "host");
+        var key = Base64.getDecoder().decode(field(request, "key"));
+        var issued = authority.vouch(node, host, key);
         // A host that missed the response may ask again for the same key.
-        if (!mark(USED + name, key, ABSENT) && !mark(USED + name, key, key)) {
+        if (!compareAndSet(USED + name, key, ABSENT) && !compareAndSet(USED + name, key, key)) {
             throw refusal("this token was used already: mainstay token makes another");
         }
-        authority.remember(said);
+        authority.remember(issued);
         Audit.change(
                 null,
                 "a token",
                 "Join %s %s %s".formatted(name, Audit.quoted(node), Audit.quoted(host)));
-        return said;
+        return issued;
     }
 
     /// Sets a replicated setting if it has the expected value, and returns whether it did.
-    private boolean mark(String setting, byte[] value, byte[] expected)
+    private boolean compareAndSet(String setting, byte[] value, byte[] expected)
             throws InterruptedException {
         var answer = new ArrayBlockingQueue<Outcome>(1);
         var use = new PutSetting(gateway.newId(), gateway.since(), setting, value, expected);
@@ -188,7 +188,7 @@ public final class JoinService {
     }
 
     /// Puts the caller's certificate into the gRPC context.
-    private static final class WhoAsks implements ServerInterceptor {
+    private static final class CertificateInterceptor implements ServerInterceptor {
 
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
@@ -197,7 +197,7 @@ public final class JoinService {
             if (chain == null) {
                 return next.startCall(call, headers);
             }
-            var context = Context.current().withValue(SHOWN, chain[0]);
+            var context = Context.current().withValue(CERTIFICATE, chain[0]);
             return Contexts.interceptCall(context, call, headers, next);
         }
     }

@@ -44,7 +44,7 @@ public record BackupHeader(
     }
 
     /// Describes the backup's position for people.
-    public String inWords() {
+    public String describe() {
         return "revision %d, log index %d, last change %s".formatted(revision, index, time(micros));
     }
 

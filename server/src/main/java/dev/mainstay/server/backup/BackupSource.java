@@ -26,13 +26,13 @@ public final class BackupSource {
     /// Verifies all of `file`, and returns a description of its contents.
     public static String check(Path file) throws IOException {
         if (isOwn(file)) {
-            return BackupFile.check(file).inWords();
+            return BackupFile.check(file).describe();
         }
         try (var snapshot = open(file)) {
             var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
             return whole.isPresent()
-                    ? BackupFile.read(file, new Pieces(whole.get()), null).inWords()
-                    : inWords(EtcdState.lastRevision(snapshot));
+                    ? BackupFile.read(file, new Pieces(whole.get()), null).describe()
+                    : describe(EtcdState.lastRevision(snapshot));
         } catch (IOException e) {
             throw named(file, e);
         }
@@ -42,22 +42,22 @@ public final class BackupSource {
     /// its contents.
     public static String restore(Path file, Path directory) throws IOException {
         if (isOwn(file)) {
-            return StateImage.restore(file, directory).inWords();
+            return StateImage.restore(file, directory).describe();
         }
         Files.createDirectories(directory);
         try (var snapshot = open(file)) {
             var whole = snapshot.bucket(EtcdSnapshot.WHOLE);
             if (whole.isPresent()) {
                 var header = BackupFile.read(file, new Pieces(whole.get()), directory);
-                return StateImage.begin(file, header, directory).inWords();
+                return StateImage.finishRestore(file, header, directory).describe();
             }
             long micros = Files.getLastModifiedTime(file).to(TimeUnit.MICROSECONDS);
             long revision;
             try (var rows = RocksByteStore.open(directory, StateImage.SMALL)) {
                 revision = EtcdState.fill(rows, snapshot, micros);
             }
-            var _ = StateImage.found(directory);
-            return inWords(revision);
+            var _ = StateImage.prepareNewCluster(directory);
+            return describe(revision);
         } catch (IOException e) {
             throw named(file, e);
         }
@@ -70,7 +70,7 @@ public final class BackupSource {
                 : new IOException("%s cannot be used: %s".formatted(file, why), e);
     }
 
-    private static String inWords(long revision) {
+    private static String describe(long revision) {
         return "a snapshot of etcd, revision %d; its users and roles are not taken over"
                 .formatted(revision);
     }

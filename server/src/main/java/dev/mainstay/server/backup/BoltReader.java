@@ -124,12 +124,12 @@ final class BoltReader implements AutoCloseable {
     }
 
     /// A page on the cursor's path, and how many of its elements were visited.
-    private static final class Place {
+    private static final class Frame {
         private final ByteBuffer page;
         private final int count;
         private int taken;
 
-        Place(ByteBuffer page) {
+        Frame(ByteBuffer page) {
             this.page = page;
             this.count = Short.toUnsignedInt(page.getShort(10));
         }
@@ -140,13 +140,13 @@ final class BoltReader implements AutoCloseable {
 
         private static final byte[] NONE = {};
 
-        private final ArrayDeque<Place> path = new ArrayDeque<>();
+        private final ArrayDeque<Frame> path = new ArrayDeque<>();
         private byte[] key = NONE;
         private byte[] value = NONE;
         private boolean isBucket;
 
         private Cursor(ByteBuffer root) {
-            path.push(new Place(root));
+            path.push(new Frame(root));
         }
 
         byte[] key() {
@@ -160,17 +160,17 @@ final class BoltReader implements AutoCloseable {
         /// Steps to the next entry; false when there is none.
         boolean next() throws IOException {
             while (!path.isEmpty()) {
-                var place = path.element();
-                if (place.taken == place.count) {
+                var frame = path.element();
+                if (frame.taken == frame.count) {
                     path.pop();
                     continue;
                 }
                 try {
-                    if (take(place.page, place.taken++)) {
+                    if (take(frame.page, frame.taken++)) {
                         return true;
                     }
                 } catch (IndexOutOfBoundsException e) {
-                    throw damaged(place.page.getLong(0));
+                    throw damaged(frame.page.getLong(0));
                 }
             }
             return false;
@@ -180,7 +180,7 @@ final class BoltReader implements AutoCloseable {
             int at = BoltPage.HEADER_BYTES + number * BoltPage.ELEMENT_BYTES;
             int flags = page.getShort(8);
             if (flags == BoltPage.BRANCH && path.size() < DEPTH_MAX) {
-                path.push(new Place(page(page.getLong(at + 8))));
+                path.push(new Frame(page(page.getLong(at + 8))));
                 return false;
             }
             if (flags != BoltPage.LEAF) {

@@ -51,17 +51,17 @@ public final class EtcdSnapshot {
     }
 
     /// A file that the caller deletes, and the revision that it holds.
-    public record Made(Path file, long revision) {}
+    public record SnapshotFile(Path file, long revision) {}
 
     /// Creates a snapshot. Blocks for as long as it takes to write all keys twice.
-    public Made make() throws IOException {
+    public SnapshotFile create() throws IOException {
         var work = scratch.resolve("snapshot-" + UUID.randomUUID());
         var file = work.resolveSibling(work.getFileName() + ".db");
         Files.createDirectories(work);
         try {
             var image = work.resolve("image");
             var _ = store.get().writeCheckpoint(image);
-            return new Made(file, write(image, work.resolve("sorted"), file));
+            return new SnapshotFile(file, write(image, work.resolve("sorted"), file));
         } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(file);
             throw e;

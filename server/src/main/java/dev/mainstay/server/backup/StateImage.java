@@ -46,12 +46,13 @@ public final class StateImage {
     /// Restores a backup into `directory` as the state of a new cluster.
     public static BackupHeader restore(Path backup, Path directory) throws IOException {
         Files.createDirectories(directory);
-        return begin(backup, BackupFile.unpack(backup, directory), directory);
+        return finishRestore(backup, BackupFile.unpack(backup, directory), directory);
     }
 
     /// Finishes a restore whose files are already in `directory`, and checks them against `header`.
-    static BackupHeader begin(Path backup, BackupHeader header, Path directory) throws IOException {
-        var digest = found(directory);
+    static BackupHeader finishRestore(Path backup, BackupHeader header, Path directory)
+            throws IOException {
+        var digest = prepareNewCluster(directory);
         if (digest.state() != header.digest()) {
             throw new IOException(
                     "the backup %s is damaged: its state does not match its digest"
@@ -65,7 +66,7 @@ public final class StateImage {
     ///
     /// The index continues, so an empty member finds no start of the log and fetches the state.
     /// Terms restart, like the new cluster's elections.
-    public static Digest found(Path directory) throws IOException {
+    public static Digest prepareNewCluster(Path directory) throws IOException {
         try (var store = open(directory)) {
             var digest = store.recomputeDigest();
             if (digest.state() != store.digest().state()) {

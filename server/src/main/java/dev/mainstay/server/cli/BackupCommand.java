@@ -56,7 +56,7 @@ final class BackupCommand implements Callable<Integer> {
             var header = BackupFile.check(part);
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.syncDirectory(file.toAbsolutePath().resolveSibling("."));
-            Cli.print("%s: %s, %s".formatted(file, size(Files.size(file)), header.inWords()));
+            Cli.print("%s: %s, %s".formatted(file, size(Files.size(file)), header.describe()));
         } finally {
             Files.deleteIfExists(part);
         }

@@ -66,7 +66,7 @@ final class NewCluster {
 
     static void requireDoors(NodeConfig config) throws CommandFailure {
         if (config.isOpenToAll()) {
-            throw new CommandFailure(config.openness());
+            throw new CommandFailure(config.exposureMessage());
         }
     }
 

@@ -54,7 +54,8 @@ final class OwnCertificates {
         var channel = Grpc.newChannelBuilder(address, credentials).build();
         try {
             var keys = CertificateAuthority.newKeys();
-            var said = JoinService.ask(channel, config.name(), host, keys.getPublic());
+            var said =
+                    JoinService.requestCertificate(channel, config.name(), host, keys.getPublic());
             var _ = CertificateAuthority.adopt(config.directory(), said, keys.getPrivate());
         } catch (StatusRuntimeException e) {
             throw new CommandFailure(ConnectionErrors.of(address, e));

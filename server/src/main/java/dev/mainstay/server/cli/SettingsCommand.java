@@ -32,19 +32,19 @@ final class SettingsCommand implements Callable<Integer> {
                 .formatted(
                         setting.key(),
                         setting.type(),
-                        setting.shown(),
-                        setting.meaning(),
+                        setting.shownDefault(),
+                        setting.description(),
                         setting.range());
     }
 
     private static String line(NodeSetting setting) {
-        var standard = setting.standard();
+        var standard = setting.defaultValue();
         return "# %s%n# %s, %s%n%s = %s%n"
                 .formatted(
-                        setting.meaning(),
+                        setting.description(),
                         setting.type(),
                         setting.range(),
                         (standard == null ? "# " : "") + setting.key(),
-                        standard == null ? setting.shown() : '"' + standard + '"');
+                        standard == null ? setting.shownDefault() : '"' + standard + '"');
     }
 }

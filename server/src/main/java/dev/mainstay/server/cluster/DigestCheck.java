@@ -101,16 +101,16 @@ public final class DigestCheck implements Feed.Listener {
         }
         var own = checkIndex <= knownUpTo ? null : agreesWithMajority(checkIndex);
         if (Boolean.TRUE.equals(own)) {
-            gateway.setDeviant(false);
+            gateway.setDiverged(false);
         } else if (Boolean.FALSE.equals(own)) {
-            gateway.setDeviant(true);
+            gateway.setDiverged(true);
             knownUpTo = newest();
             LOG.error(
                     "what this member held at log index {} is not what the others held",
                     checkIndex);
             onDivergence.run();
         }
-        if (gateway.isDeviant() && System.nanoTime() - askedNanos > AGAIN_NANOS) {
+        if (gateway.isDiverged() && System.nanoTime() - askedNanos > AGAIN_NANOS) {
             askedNanos = System.nanoTime();
             put(QUESTION, String.valueOf(newest()));
         }

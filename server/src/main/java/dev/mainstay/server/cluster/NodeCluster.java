@@ -127,7 +127,7 @@ public final class NodeCluster implements Cluster {
     public List<Node> nodes() {
         samplePosition();
         try {
-            var reports = gateway.members().ask(ASK_TIMEOUT);
+            var reports = gateway.members().collectReports(ASK_TIMEOUT);
             var up =
                     reports.stream()
                             .filter(r -> r.applied() >= 0)

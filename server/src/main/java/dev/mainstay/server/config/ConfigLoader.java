@@ -87,8 +87,8 @@ public final class ConfigLoader {
         var key = setting.key();
         if (config.hasPath(key)) {
             values.put(key, setting.kind().read(config, key));
-        } else if (setting.standard() != null) {
-            var standard = ConfigFactory.parseMap(Map.of(key, setting.standard()), "default");
+        } else if (setting.defaultValue() != null) {
+            var standard = ConfigFactory.parseMap(Map.of(key, setting.defaultValue()), "default");
             values.put(key, setting.kind().read(standard, key));
         }
     }
@@ -181,14 +181,14 @@ public final class ConfigLoader {
         return has(key) ? folder.resolve(text(key)).normalize() : null;
     }
 
-    private static NodeSetting known(String key, String place) throws BadConfig {
+    private static NodeSetting known(String key, String origin) throws BadConfig {
         var setting = NodeSettings.all().get(key);
         if (setting == null) {
             throw new BadConfig(
                     "unknown setting %s%s; did you mean %s?"
                             .formatted(
                                     key,
-                                    place,
+                                    origin,
                                     EditDistance.nearest(key, NodeSettings.all().keySet())
                                             .orElseThrow()));
         }

@@ -9,7 +9,7 @@ record MachineLimits(int processors, long memoryBytes) {
 
     private static final long MIB = 1024 * 1024;
 
-    static MachineLimits here() {
+    static MachineLimits detect() {
         var system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         return new MachineLimits(
                 Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize());

@@ -29,8 +29,9 @@ public record NodeConfig(
     /// `security.insecure`.
     public boolean isOpenToAll() {
         var host = listen.host;
-        boolean isNear = host.startsWith("127.") || host.equals("localhost") || host.equals("::1");
-        return !isNear
+        boolean isLoopback =
+                host.startsWith("127.") || host.equals("localhost") || host.equals("::1");
+        return !isLoopback
                 && !security.isInsecure
                 && (security.certificate == null || security.clientCa == null);
     }
@@ -45,7 +46,7 @@ public record NodeConfig(
                         clientCa,
                         memberCa,
                         security.revoked,
-                        security.hostRules,
+                        security.hbaFile,
                         security.isHttpEncrypted,
                         security.isInsecure,
                         security.isTlsRequired,
@@ -56,7 +57,7 @@ public record NodeConfig(
     }
 
     /// Returns the message that tells an operator how to fix [#isOpenToAll].
-    public String openness() {
+    public String exposureMessage() {
         return "listen.host = %s lets whoever reaches this node read and change everything: set"
                         .formatted(listen.host)
                 + " security.tls.certificate, key and client_ca, or listen on 127.0.0.1, or say"
@@ -105,7 +106,7 @@ public record NodeConfig(
     /// @param clientCa null if clients need no certificate
     /// @param memberCa null if `clientCa` also signs the members' certificates
     /// @param revoked a file of certificate revocation lists, or null
-    /// @param hostRules a `pg_hba.conf`, or null
+    /// @param hbaFile a `pg_hba.conf`, or null
     /// @param isHttpEncrypted whether the HTTP port uses TLS only
     /// @param isInsecure whether the operator has accepted running without protection
     /// @param isTlsRequired whether other machines must use TLS
@@ -116,7 +117,7 @@ public record NodeConfig(
             @Nullable Path clientCa,
             @Nullable Path memberCa,
             @Nullable Path revoked,
-            @Nullable Path hostRules,
+            @Nullable Path hbaFile,
             boolean isHttpEncrypted,
             boolean isInsecure,
             boolean isTlsRequired,
@@ -142,7 +143,7 @@ public record NodeConfig(
         }
 
         /// Returns whether a client at this address needs TLS for anything but health checks.
-        public boolean isStranger(InetAddress address) {
+        public boolean needsTls(InetAddress address) {
             return certificate != null && isTlsRequired && !address.isLoopbackAddress();
         }
     }

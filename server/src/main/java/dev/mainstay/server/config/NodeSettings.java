@@ -207,20 +207,20 @@ public final class NodeSettings {
                 of(
                         "disk.write_rate",
                         new SettingType.Bytes(MIB, TIB),
-                        MachineLimits.here().writeRate(),
+                        MachineLimits.detect().writeRate(),
                         "32 MiB for each processor, at least 64 MiB",
                         "Bytes per second that the state's files are written with, so that the log"
                                 + " does not wait for the disk."),
                 of(
                         "disk.background_jobs",
                         new SettingType.Whole(1, 1_000),
-                        MachineLimits.here().backgroundJobs(),
+                        MachineLimits.detect().backgroundJobs(),
                         "half the processors, at least 2",
                         "Files of the state that are written or merged at one time."),
                 of(
                         "memory.block_cache",
                         new SettingType.Bytes(MIB, TIB),
-                        MachineLimits.here().blockCache(),
+                        MachineLimits.detect().blockCache(),
                         "a 64th of the machine's memory, at least 32 MiB",
                         "Memory for blocks read from disk."),
                 of(
@@ -320,20 +320,22 @@ public final class NodeSettings {
         return new SettingType.Time(min, max);
     }
 
-    private static NodeSetting of(String key, SettingType kind, String standard, String meaning) {
-        return new NodeSetting(key, kind, standard, standard, meaning);
+    private static NodeSetting of(
+            String key, SettingType kind, String defaultValue, String description) {
+        return new NodeSetting(key, kind, defaultValue, defaultValue, description);
     }
 
     private static NodeSetting of(
-            String key, SettingType kind, String standard, String shown, String meaning) {
-        return new NodeSetting(key, kind, standard, shown, meaning);
+            String key, SettingType kind, String defaultValue, String shown, String description) {
+        return new NodeSetting(key, kind, defaultValue, shown, description);
     }
 
-    private static NodeSetting derived(String key, SettingType kind, String rule, String meaning) {
-        return new NodeSetting(key, kind, null, rule, meaning);
+    private static NodeSetting derived(
+            String key, SettingType kind, String rule, String description) {
+        return new NodeSetting(key, kind, null, rule, description);
     }
 
-    private static NodeSetting required(String key, SettingType kind, String meaning) {
-        return new NodeSetting(key, kind, null, "must be set", meaning);
+    private static NodeSetting required(String key, SettingType kind, String description) {
+        return new NodeSetting(key, kind, null, "must be set", description);
     }
 }

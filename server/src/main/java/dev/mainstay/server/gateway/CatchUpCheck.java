@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// majority can still serve reads.
 final class CatchUpCheck {
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final long PROOF_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final Supplier<MemberStatus> standing;
     private final Supplier<Membership> membership;
@@ -30,7 +30,7 @@ final class CatchUpCheck {
     /// field: any caller may set it, to nearly the same value.
     private volatile @Nullable LogIndex goal;
 
-    private volatile boolean isOver;
+    private volatile boolean isCaughtUp;
 
     /// @param isProven whether this node was proven fresh since it started
     CatchUpCheck(
@@ -46,23 +46,23 @@ final class CatchUpCheck {
     }
 
     /// Returns whether this node has caught up. Once true, it stays true.
-    boolean isOver() {
-        if (!isOver) {
+    boolean isCaughtUp() {
+        if (!isCaughtUp) {
             var now = standing.get();
             var known = goal;
             if (known == null && membership.get().find(now.self()).isPresent()) {
                 known = now.committed();
                 goal = known;
             }
-            isOver =
+            isCaughtUp =
                     known != null
                             && now.applied().compareTo(known) >= 0
-                            && (isProven.getAsBoolean() || isPatienceOver());
+                            && (isProven.getAsBoolean() || isProofWaitOver());
         }
-        return isOver;
+        return isCaughtUp;
     }
 
-    private boolean isPatienceOver() {
-        return nanoTime.getAsLong() - begin >= PATIENCE_NANOS;
+    private boolean isProofWaitOver() {
+        return nanoTime.getAsLong() - begin >= PROOF_WAIT_NANOS;
     }
 }

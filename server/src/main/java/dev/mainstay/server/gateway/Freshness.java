@@ -23,7 +23,7 @@ final class Freshness {
 
     private final Consumer<Consumer<ReadIndex>> readIndex;
     private final AppliedIndex applied;
-    private final IdleAwareTimer pulse;
+    private final IdleAwareTimer renewals;
     private final AtomicBoolean isAsking = new AtomicBoolean();
 
     /// The time of the latest proof; [Long#MIN_VALUE] if there is none.
@@ -39,13 +39,13 @@ final class Freshness {
             Duration interval) {
         this.readIndex = readIndex;
         this.applied = applied;
-        this.pulse = new IdleAwareTimer(timer, interval.toMillis(), this::renewWhileWanted);
+        this.renewals = new IdleAwareTimer(timer, interval.toMillis(), this::renewWhileWanted);
     }
 
     /// Notes that a read uses the proof, which keeps it renewed.
-    void wanted() {
+    void markWanted() {
         wantedAt = System.nanoTime();
-        pulse.wake();
+        renewals.wake();
     }
 
     private boolean renewWhileWanted() {
@@ -62,12 +62,12 @@ final class Freshness {
         readIndex.accept(answer -> {
             isAsking.set(false);
             if (answer instanceof ReadIndex.Reach(var index)) {
-                applied.whenAtLeast(index.value(), () -> proven(asked));
+                applied.whenAtLeast(index.value(), () -> markProven(asked));
             }
         });
     }
 
-    void proven(long at) {
+    void markProven(long at) {
         provenAt.accumulateAndGet(
                 at, (old, now) -> old == Long.MIN_VALUE || now - old > 0 ? now : old);
     }

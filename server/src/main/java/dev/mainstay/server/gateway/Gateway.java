@@ -32,7 +32,7 @@ public interface Gateway {
     /// Like [#write], but if this member leads, `appended` also runs, on any thread, each time that
     /// the command is appended to its log; see [dev.mainstay.consensus.ReplicatedLog#proposeEarly].
     default void writeEarly(
-            Command command, long deadline, Runnable placed, Consumer<Outcome> done) {
+            Command command, long deadline, Runnable appended, Consumer<Outcome> done) {
         write(command, deadline, done);
     }
 
@@ -101,7 +101,7 @@ public interface Gateway {
 
     /// Returns whether this member's data is known to differ from the majority's. It then serves no
     /// clients; its own commands and its log continue, because the repair needs them.
-    default boolean isDeviant() {
+    default boolean isDiverged() {
         return false;
     }
 
@@ -111,7 +111,7 @@ public interface Gateway {
     }
 
     /// Sets the result of the digest check.
-    default void setDeviant(boolean isDeviant) {
+    default void setDiverged(boolean isDiverged) {
         throw new UnsupportedOperationException("there is nobody to compare with");
     }
 

@@ -62,19 +62,19 @@ final class GatewayScheduler {
     }
 
     /// Returns a timer that, once woken, runs the task periodically while `continues` is true.
-    IdleAwareTimer pulse(long millis, Runnable run, BooleanSupplier goesOn) {
+    IdleAwareTimer idleAwareTimer(long millis, Runnable run, BooleanSupplier continues) {
         var guarded = guarded(run);
         return new IdleAwareTimer(
                 threads.timer(),
                 millis,
                 () -> {
                     guarded.run();
-                    return !isStopping && goesOn.getAsBoolean();
+                    return !isStopping && continues.getAsBoolean();
                 });
     }
 
     /// Runs a task on a storage thread, or skips it if their queue is full.
-    void whenFree(Runnable run) {
+    void runOnStorageThread(Runnable run) {
         try {
             threads.storage().execute(guarded(run));
         } catch (RejectedExecutionException e) {

@@ -52,13 +52,14 @@ public final class GroupGateway implements Gateway {
             String version,
             Duration freshness,
             Duration requestTimeout,
-            Kept kept) {}
+            RetentionLimits retention) {}
 
     /// How long old versions and command outcomes are kept.
     ///
     /// @param historyBytes the size limit of old versions; 0 for none
     /// @param outcomes the limit on the number of stored outcomes
-    public record Kept(Duration history, long historyBytes, Duration outcome, long outcomes) {}
+    public record RetentionLimits(
+            Duration history, long historyBytes, Duration outcome, long outcomes) {}
 
     /// The threads of the node.
     public record Threads(Executor eventLoop, Executor storage, ScheduledExecutorService timer) {}
@@ -76,36 +77,36 @@ public final class GroupGateway implements Gateway {
             GroupLeases leases,
             GroupMembers members,
             ReadBarriers reads,
-            CatchUpCheck arrival) {}
+            CatchUpCheck catchUp) {}
 
     private final Settings settings;
     private final Threads threads;
-    private final PendingCommands calls;
+    private final PendingCommands pending;
     private final Leadership leadership = new Leadership();
     private final TxnIds ids = new TxnIds();
     private final LeaseClock clock = new LeaseClock();
-    private final GatewayScheduler timetable;
+    private final GatewayScheduler scheduler;
     private final LogListener listener;
 
     /// Volatile: set once by [#start], before any port opens.
     private volatile @Nullable Parts parts;
 
     /// Volatile: written by the digest check.
-    private volatile boolean isDeviant;
+    private volatile boolean isDiverged;
 
     /// @param fatal halts the process with a message
     public GroupGateway(Settings settings, Threads threads, Consumer<String> fatal) {
         this.settings = settings;
         this.threads = threads;
-        timetable = new GatewayScheduler(threads, fatal);
-        calls = new PendingCommands(threads.eventLoop, new CallsWatch());
+        scheduler = new GatewayScheduler(threads, fatal);
+        pending = new PendingCommands(threads.eventLoop, new CommandTimers());
         listener =
                 new GroupListener(
-                        leadership, calls, clock, timetable, () -> parts().dependencies, fatal);
+                        leadership, pending, clock, scheduler, () -> parts().dependencies, fatal);
     }
 
     public AwaitedTransactions awaited() {
-        return calls;
+        return pending;
     }
 
     public LogListener listener() {
@@ -144,35 +145,38 @@ public final class GroupGateway implements Gateway {
                         settings.freshness);
         var reads =
                 new ReadBarriers(
-                        log, dependencies.machine, freshness, threads, timetable::isStopping);
-        var arrival =
+                        log, dependencies.machine, freshness, threads, scheduler::isStopping);
+        var catchUp =
                 new CatchUpCheck(
                         this::standing,
                         this::membership,
                         () -> stalenessMillis() >= 0,
                         System::nanoTime);
-        parts = new Parts(dependencies, leases, members, reads, arrival);
-        leadership.membersAre(log.membership());
-        leadership.leaderIs(log.standing().leader());
-        calls.routeBy(new LogOrLeader(log.standing().self(), log, leadership, dependencies.remote));
-        var floors =
+        parts = new Parts(dependencies, leases, members, reads, catchUp);
+        leadership.setMembers(log.membership());
+        leadership.setLeader(log.standing().leader());
+        pending.routeBy(
+                new LogOrLeader(log.standing().self(), log, leadership, dependencies.remote));
+        var retention =
                 new Retention(
-                        settings.kept,
+                        settings.retention,
                         dependencies.machine::store,
                         dependencies.machine.firstMicros(),
                         dependencies.isDiskFull,
                         ids,
                         this::writeQuietly);
-        timetable.every(LEASE_TICK_MILLIS, () -> expire(leases));
-        timetable.every(settings.freshness.toMillis() * FRESHNESS_AT_REST, freshness::renew);
-        timetable.every(FLOORS_MILLIS, () -> timetable.whenFree(() -> look(floors)));
+        scheduler.every(LEASE_TICK_MILLIS, () -> expire(leases));
+        scheduler.every(settings.freshness.toMillis() * FRESHNESS_AT_REST, freshness::renew);
+        scheduler.every(
+                FLOORS_MILLIS,
+                () -> scheduler.runOnStorageThread(() -> enforceRetention(retention)));
         askForIncarnation(log.standing().self());
-        timetable.begin();
+        scheduler.begin();
     }
 
     private void expire(GroupLeases leases) {
         if (isDiskFull()) {
-            timetable.whenFree(() ->
+            scheduler.runOnStorageThread(() ->
                     leases.expire(
                             ids, this::since, lease -> CommandFootprints.ofExpiry(store(), lease)));
         } else {
@@ -181,23 +185,23 @@ public final class GroupGateway implements Gateway {
     }
 
     private void retryCalls() {
-        if (calls.hasParked()) {
-            leadership.leaderIs(parts().dependencies.log.standing().leader());
-            calls.retry();
+        if (pending.hasParked()) {
+            leadership.setLeader(parts().dependencies.log.standing().leader());
+            pending.retry();
         }
     }
 
     /// The retry and deadline timers, which sleep while no command is pending.
-    private final class CallsWatch implements PendingCommands.Watch {
+    private final class CommandTimers implements PendingCommands.Timers {
 
         private final IdleAwareTimer retries =
-                timetable.pulse(
-                        RETRY_MILLIS, GroupGateway.this::retryCalls, () -> calls.hasParked());
+                scheduler.idleAwareTimer(
+                        RETRY_MILLIS, GroupGateway.this::retryCalls, () -> pending.hasParked());
         private final IdleAwareTimer deadlines =
-                timetable.pulse(
+                scheduler.idleAwareTimer(
                         EXPIRE_CALLS_MILLIS,
-                        () -> calls.expire(System.nanoTime()),
-                        () -> calls.size() > 0);
+                        () -> pending.expire(System.nanoTime()),
+                        () -> pending.size() > 0);
 
         @Override
         public void parked() {
@@ -210,8 +214,8 @@ public final class GroupGateway implements Gateway {
         }
     }
 
-    private void look(Retention floors) {
-        floors.look(leadership.isLeading(), System.currentTimeMillis() * 1_000);
+    private void enforceRetention(Retention retention) {
+        retention.enforce(leadership.isLeading(), System.currentTimeMillis() * 1_000);
     }
 
     private void writeQuietly(Command command) {
@@ -226,12 +230,12 @@ public final class GroupGateway implements Gateway {
                 outcome -> {
                     if (outcome instanceof Outcome.Applied(_, _, var result)
                             && result.verdict() instanceof Verdict.Started(int number, _)) {
-                        ids.incarnationIs(number);
-                    } else if (!timetable.isStopping()) {
+                        ids.setIncarnation(number);
+                    } else if (!scheduler.isStopping()) {
                         // Retry after a pause: a full disk, for example, refuses at once.
                         var _ =
                                 threads.timer.schedule(
-                                        timetable.guarded(() -> askForIncarnation(self)),
+                                        scheduler.guarded(() -> askForIncarnation(self)),
                                         INCARNATION_AGAIN_MILLIS,
                                         TimeUnit.MILLISECONDS);
                     }
@@ -258,13 +262,13 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public void write(Command command, long deadline, Consumer<Outcome> done) {
-        calls.start(command, deadline, done);
+        pending.start(command, deadline, done);
     }
 
     @Override
     public void writeEarly(
-            Command command, long deadline, Runnable placed, Consumer<Outcome> done) {
-        calls.start(command, deadline, placed, done);
+            Command command, long deadline, Runnable appended, Consumer<Outcome> done) {
+        pending.start(command, deadline, appended, done);
     }
 
     @Override
@@ -371,7 +375,7 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public boolean isStarting() {
-        return !parts().arrival.isOver();
+        return !parts().catchUp.isCaughtUp();
     }
 
     @Override
@@ -385,13 +389,13 @@ public final class GroupGateway implements Gateway {
     }
 
     @Override
-    public boolean isDeviant() {
-        return isDeviant;
+    public boolean isDiverged() {
+        return isDiverged;
     }
 
     @Override
-    public void setDeviant(boolean isDeviant) {
-        this.isDeviant = isDeviant;
+    public void setDiverged(boolean isDiverged) {
+        this.isDiverged = isDiverged;
     }
 
     @Override
@@ -411,23 +415,23 @@ public final class GroupGateway implements Gateway {
 
     @Override
     public void limitInflightBytes(long most) {
-        calls.limitBytes(most);
+        pending.limitBytes(most);
     }
 
     /// Returns the number of pending commands.
     public int waitingCalls() {
-        return calls.size();
+        return pending.size();
     }
 
     /// Returns the gateway's metrics by name.
     public Map<String, Long> gauges() {
         return Map.of(
                 "waiting_calls",
-                (long) calls.size(),
+                (long) pending.size(),
                 "inflight_bytes",
-                calls.bytes(),
+                pending.bytes(),
                 "inflight_bytes_max",
-                calls.bytesMax(),
+                pending.bytesMax(),
                 "staleness_millis",
                 parts().reads.provenStalenessMillis(),
                 "leads",
@@ -440,7 +444,7 @@ public final class GroupGateway implements Gateway {
 
     /// Stops all timers and retries.
     public void stop() {
-        timetable.stop();
+        scheduler.stop();
     }
 
     /// Proposes a command to the local log if this member leads, else forwards it to the leader.

@@ -19,9 +19,9 @@ final class GroupListener implements LogListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupListener.class);
 
     private final Leadership leadership;
-    private final PendingCommands calls;
+    private final PendingCommands pending;
     private final LeaseClock clock;
-    private final GatewayScheduler timetable;
+    private final GatewayScheduler scheduler;
     private final Supplier<GroupGateway.Dependencies> node;
     private final Consumer<String> fatal;
 
@@ -29,31 +29,31 @@ final class GroupListener implements LogListener {
     /// @param fatal halts the process with a message
     GroupListener(
             Leadership leadership,
-            PendingCommands calls,
+            PendingCommands pending,
             LeaseClock clock,
-            GatewayScheduler timetable,
+            GatewayScheduler scheduler,
             Supplier<GroupGateway.Dependencies> node,
             Consumer<String> fatal) {
         this.leadership = leadership;
-        this.calls = calls;
+        this.pending = pending;
         this.clock = clock;
-        this.timetable = timetable;
+        this.scheduler = scheduler;
         this.node = node;
         this.fatal = fatal;
     }
 
     @Override
     public void leaderChanged(@Nullable MemberId leader, long term) {
-        leadership.leaderIs(leader);
-        timetable.later(() -> {
-            node.get().remote().leaderIs(leadership.leader().orElse(null));
-            calls.retry();
+        leadership.setLeader(leader);
+        scheduler.later(() -> {
+            node.get().remote().setLeader(leadership.leader().orElse(null));
+            pending.retry();
         });
     }
 
     @Override
     public void leadershipReady(long term) {
-        timetable.later(() -> {
+        scheduler.later(() -> {
             var now = node.get().log().standing();
             if (now.role() != Role.LEADER || now.term() != term) {
                 // Leadership was lost again, and that event came first.
@@ -64,10 +64,10 @@ final class GroupListener implements LogListener {
             Thread.ofPlatform()
                     .daemon()
                     .name("leases")
-                    .start(timetable.guarded(() -> loadLeases(term)));
-            leadership.leads(term);
+                    .start(scheduler.guarded(() -> loadLeases(term)));
+            leadership.startLeading(term);
             LOG.info("leads the group in term {}", term);
-            calls.retry();
+            pending.retry();
         });
     }
 
@@ -79,16 +79,16 @@ final class GroupListener implements LogListener {
 
     @Override
     public void leadershipLost() {
-        leadership.leadsNoLonger();
-        timetable.later(() -> {
-            leadership.leadsNoLonger();
+        leadership.stopLeading();
+        scheduler.later(() -> {
+            leadership.stopLeading();
             clock.stop();
         });
     }
 
     @Override
     public void membershipChanged(Membership membership) {
-        leadership.membersAre(membership);
+        leadership.setMembers(membership);
     }
 
     @Override
@@ -104,17 +104,17 @@ final class GroupListener implements LogListener {
         }
         LOG.error("the group stops on this node", cause);
         // The last line is what an operator sees first.
-        fatal.accept(reason + ": " + told(cause));
+        fatal.accept(reason + ": " + describe(cause));
     }
 
     /// Returns a failure's message with its causes: "failed to flush" alone does not say that the
     /// disk is broken.
-    private static String told(Throwable failure) {
+    private static String describe(Throwable failure) {
         var why = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         var cause = failure.getCause();
         if (cause == null || why.contains(String.valueOf(cause.getMessage()))) {
             return why;
         }
-        return why + ": " + told(cause);
+        return why + ": " + describe(cause);
     }
 }

@@ -33,9 +33,9 @@ public final class GroupMembers implements Members {
 
     private static final String DOWN = "down";
     private static final String FOLLOWER = "follower";
-    private static final Duration ANSWER = Duration.ofSeconds(3);
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(100);
-    private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(5);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private static final Logger LOG = LoggerFactory.getLogger(GroupMembers.class);
 
     private static final Duration UPDATE_TIMEOUT = Duration.ofSeconds(10);
@@ -90,7 +90,7 @@ public final class GroupMembers implements Members {
     }
 
     @Override
-    public List<MemberReport> ask(Duration timeout) throws InterruptedException {
+    public List<MemberReport> collectReports(Duration timeout) throws InterruptedException {
         var membership = log.membership();
         var standing = log.standing();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -99,7 +99,7 @@ public final class GroupMembers implements Members {
                 answers.add(
                         threads.submit(() ->
                                 member.id().equals(standing.self())
-                                        ? Optional.of(own(standing))
+                                        ? Optional.of(ownReport(standing))
                                         : remote.report(member, timeout)));
             }
             return reports(membership, answers);
@@ -153,11 +153,11 @@ public final class GroupMembers implements Members {
     }
 
     /// Returns this member's own report.
-    public Report own() {
-        return own(log.standing());
+    public Report ownReport() {
+        return ownReport(log.standing());
     }
 
-    private Report own(MemberStatus standing) {
+    private Report ownReport(MemberStatus standing) {
         return new Report(
                 standing.role().name().toLowerCase(Locale.ROOT),
                 standing.term(),
@@ -189,7 +189,7 @@ public final class GroupMembers implements Members {
             requireMajorityWithout(remove);
         }
         new MemberChange(add, remove, log.membership().members())
-                .make(left -> changeAtLeader(add, remove, left), timeout);
+                .run(left -> changeAtLeader(add, remove, left), timeout);
         try {
             if (add != null) {
                 // This member may not have applied the announcement yet.
@@ -209,11 +209,11 @@ public final class GroupMembers implements Members {
     /// just started may not be reachable yet.
     private void requireMajorityWithout(MemberId gone)
             throws LogOperationException, InterruptedException {
-        long end = System.nanoTime() + ANSWER.toNanos();
+        long end = System.nanoTime() + REPORT_TIMEOUT.toNanos();
         while (true) {
             var voters = log.membership();
             var rest =
-                    ask(ANSWER).stream()
+                    collectReports(REPORT_TIMEOUT).stream()
                             .filter(r -> !r.member().id().equals(gone))
                             .filter(r -> !voters.isReplica(r.member().id()))
                             .toList();
@@ -228,7 +228,7 @@ public final class GroupMembers implements Members {
                                         + " majority")
                                 .formatted(gone, answering, rest.size()));
             }
-            Thread.sleep(ASK_AGAIN_AFTER);
+            Thread.sleep(RETRY_DELAY);
         }
     }
 
@@ -267,7 +267,7 @@ public final class GroupMembers implements Members {
             if (System.nanoTime() - end > 0) {
                 throw new LogOperationException(Kind.TIMED_OUT, "the leader is slow to apply");
             }
-            Thread.sleep(LOOK_AGAIN_AFTER);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 
@@ -299,7 +299,7 @@ public final class GroupMembers implements Members {
         announcements.promote(number);
         try {
             new MemberChange(replica, null, voters)
-                    .make(left -> changeAtLeader(replica, null, left), timeout);
+                    .run(left -> changeAtLeader(replica, null, left), timeout);
         } finally {
             announcements.forget(number);
         }

@@ -33,19 +33,19 @@ final class Leadership {
         return view.members;
     }
 
-    synchronized void leaderIs(@Nullable MemberId leader) {
+    synchronized void setLeader(@Nullable MemberId leader) {
         view = new View(view.leads, view.term, leader, view.members);
     }
 
-    synchronized void leads(long term) {
+    synchronized void startLeading(long term) {
         view = new View(true, term, view.leader, view.members);
     }
 
-    synchronized void leadsNoLonger() {
+    synchronized void stopLeading() {
         view = new View(false, 0, view.leader, view.members);
     }
 
-    synchronized void membersAre(Membership members) {
+    synchronized void setMembers(Membership members) {
         view = new View(view.leads, view.term, view.leader, members);
     }
 }

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 final class LeaseClock implements LeaseListener {
 
     /// How many entries are handled per hold of the lock, for which the apply thread waits.
-    private static final int PORTION = 1_000;
+    private static final int BATCH = 1_000;
 
     private static final class Deadline {
         final long lease;
@@ -33,7 +33,7 @@ final class LeaseClock implements LeaseListener {
 
         /// The sort key in [#queue]. It may be earlier than `at`, so a keepalive need not reorder
         /// the queue.
-        long lookAt;
+        long checkAt;
 
         boolean isExpiring;
 
@@ -41,7 +41,7 @@ final class LeaseClock implements LeaseListener {
             this.lease = lease;
             this.ttlSeconds = ttlSeconds;
             at = now + TimeUnit.SECONDS.toNanos(ttlSeconds);
-            lookAt = at;
+            checkAt = at;
         }
 
         /// Returns the whole seconds that remain, rounded down as in etcd.
@@ -51,7 +51,7 @@ final class LeaseClock implements LeaseListener {
 
         /// Compares by difference, because the nanosecond clock may wrap around.
         static int compare(Deadline one, Deadline other) {
-            int order = Long.signum(one.lookAt - other.lookAt);
+            int order = Long.signum(one.checkAt - other.checkAt);
             return order == 0 ? Long.compare(one.lease, other.lease) : order;
         }
     }
@@ -108,8 +108,8 @@ final class LeaseClock implements LeaseListener {
     /// Starts the clocks of `leases`, which were read after [#lead] from a state with all commits
     /// of earlier terms. Meanwhile, leases that already have a clock can be renewed.
     void load(long ofTerm, List<LeaseState> leases, long now) {
-        for (int from = 0; from < leases.size(); from += PORTION) {
-            var portion = leases.subList(from, Math.min(leases.size(), from + PORTION));
+        for (int from = 0; from < leases.size(); from += BATCH) {
+            var portion = leases.subList(from, Math.min(leases.size(), from + BATCH));
             whileLoading(
                     ofTerm,
                     () -> {
@@ -244,9 +244,9 @@ final class LeaseClock implements LeaseListener {
     private boolean takeSome(Due due, long now, int atMost) {
         lock.lock();
         try {
-            for (int i = 0; i < PORTION; i++) {
+            for (int i = 0; i < BATCH; i++) {
                 boolean isOver = term != due.term || due.leases.size() >= atMost || queue.isEmpty();
-                if (isOver || queue.first().lookAt - now > 0) {
+                if (isOver || queue.first().checkAt - now > 0) {
                     return false;
                 }
                 var deadline = queue.removeFirst();
@@ -254,7 +254,7 @@ final class LeaseClock implements LeaseListener {
                     deadline.isExpiring = true;
                     due.leases.add(deadline.lease);
                 } else {
-                    deadline.lookAt = deadline.at;
+                    deadline.checkAt = deadline.at;
                     queue.add(deadline);
                 }
             }
@@ -268,8 +268,8 @@ final class LeaseClock implements LeaseListener {
     List<Long> soonestFirst(List<Long> leases) {
         long now = nanos.getAsLong();
         var left = new HashMap<Long, Long>();
-        for (int from = 0; from < leases.size(); from += PORTION) {
-            var portion = leases.subList(from, Math.min(leases.size(), from + PORTION));
+        for (int from = 0; from < leases.size(); from += BATCH) {
+            var portion = leases.subList(from, Math.min(leases.size(), from + BATCH));
             lock.lock();
             try {
                 for (long lease : portion) {
@@ -293,7 +293,7 @@ final class LeaseClock implements LeaseListener {
             if (term == ofTerm && deadline != null) {
                 deadline.isExpiring = false;
                 // Queue it behind the leases that are already due, whose expiry may be accepted.
-                deadline.lookAt = nanos.getAsLong();
+                deadline.checkAt = nanos.getAsLong();
                 queue.add(deadline);
             }
         } finally {

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 /// there is nothing to change.
 final class MemberChange {
 
-    private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(50);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
     private final boolean adds;
 
     /// Whether the change was still needed at the first attempt.
-    private final boolean isOpen;
+    private final boolean wasNeeded;
 
     /// Asks the current leader once.
     interface Attempt {
@@ -35,11 +35,10 @@ final class MemberChange {
         boolean isThere = voters.stream().anyMatch(v -> v.id().equals(remove));
         boolean isNew = add != null && voters.stream().noneMatch(v -> v.id().equals(add.id()));
         boolean isReplacement = add != null && !add.id().equals(remove);
-        this.isOpen = isNew || (isThere && (add == null || isReplacement));
+        this.wasNeeded = isNew || (isThere && (add == null || isReplacement));
     }
 
-    void make(Attempt attempt, Duration timeout)
-            throws LogOperationException, InterruptedException {
+    void run(Attempt attempt, Duration timeout) throws LogOperationException, InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         boolean mayBeMade = false;
         while (true) {
@@ -48,14 +47,14 @@ final class MemberChange {
                 attempt.ask(left);
                 return;
             } catch (LogOperationException e) {
-                if (mayBeMade && saysMade(e.kind())) {
+                if (mayBeMade && showsSuccess(e.kind())) {
                     return;
                 }
-                if (e.kind() != Kind.NOT_LEADER || left.compareTo(ASK_AGAIN_AFTER) < 0) {
+                if (e.kind() != Kind.NOT_LEADER || left.compareTo(RETRY_DELAY) < 0) {
                     throw e;
                 }
-                mayBeMade = isOpen;
-                Thread.sleep(ASK_AGAIN_AFTER);
+                mayBeMade = wasNeeded;
+                Thread.sleep(RETRY_DELAY);
             }
         }
     }
@@ -64,7 +63,7 @@ final class MemberChange {
     /// a new member that is already a voter was added by this change. A missing voter may have been
     /// removed by another change: that is as good for a removal, but says nothing about its
     /// replacement.
-    private boolean saysMade(Kind kind) {
+    private boolean showsSuccess(Kind kind) {
         return kind == (adds ? Kind.ALREADY_A_MEMBER : Kind.NO_SUCH_MEMBER);
     }
 }

@@ -16,7 +16,7 @@ public interface Members {
     List<MemberView> list();
 
     /// Asks every member for its report. A member that does not answer has the role `down`.
-    List<MemberReport> ask(Duration timeout) throws InterruptedException;
+    List<MemberReport> collectReports(Duration timeout) throws InterruptedException;
 
     /// Returns the thread that replicates the log to `member`; null if this node does not lead.
     default @Nullable ReplicationThread feeder(MemberId member) {

@@ -23,7 +23,7 @@ public interface PeerCalls {
 
     /// Sets the current leader. Commands that were forwarded to another member fail with an unknown
     /// outcome.
-    void leaderIs(@Nullable Member leader);
+    void setLeader(@Nullable Member leader);
 
     /// Reads or renews a lease on the leader. `done` is called once, on any thread.
     void lease(

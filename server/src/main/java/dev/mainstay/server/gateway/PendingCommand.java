@@ -23,10 +23,10 @@ public final class PendingCommand {
     private final TxnId id;
     private final byte[] command;
     private final Footprint footprint;
-    private final PendingCommands calls;
+    private final PendingCommands pending;
 
     /// See [Gateway#writeEarly].
-    private final @Nullable Runnable placed;
+    private final @Nullable Runnable appended;
 
     /// Null once the command is finished.
     private @Nullable List<Consumer<Outcome>> listeners;
@@ -39,7 +39,7 @@ public final class PendingCommand {
     private int attempts;
 
     /// Whether an earlier attempt may have reached the log.
-    private boolean isDoubtful;
+    private boolean isInDoubt;
 
     private Reason lastReason = Reason.NOT_LEADER;
 
@@ -56,10 +56,10 @@ public final class PendingCommand {
             Footprint footprint,
             boolean hasAnswers,
             long deadline,
-            @Nullable Runnable placed,
+            @Nullable Runnable appended,
             Consumer<Outcome> done,
-            PendingCommands calls) {
-        this.placed = placed;
+            PendingCommands pending) {
+        this.appended = appended;
         this.footprint = footprint;
         this.hasAnswers = hasAnswers;
         this.isExpected = !hasAnswers;
@@ -67,7 +67,7 @@ public final class PendingCommand {
         this.command = command;
         this.deadline = deadline;
         this.listeners = new ArrayList<>(List.of(done));
-        this.calls = calls;
+        this.pending = pending;
     }
 
     public TxnId id() {
@@ -81,10 +81,10 @@ public final class PendingCommand {
 
     /// Proposes the command to this member's log.
     void propose(ReplicatedLog log, int which) {
-        if (placed == null) {
-            log.propose(command, footprint, lost -> lost(which, lost));
+        if (appended == null) {
+            log.propose(command, footprint, lost -> attemptFailed(which, lost));
         } else {
-            log.proposeEarly(command, footprint, placed, lost -> lost(which, lost));
+            log.proposeEarly(command, footprint, appended, lost -> attemptFailed(which, lost));
         }
     }
 
@@ -94,7 +94,7 @@ public final class PendingCommand {
 
     /// Reports that an attempt failed. Ignored if it is not the current attempt, or the command is
     /// finished.
-    public void lost(int which, ProposalFailure lost) {
+    public void attemptFailed(int which, ProposalFailure lost) {
         synchronized (this) {
             if (listeners == null || attempt != which) {
                 return;
@@ -104,11 +104,11 @@ public final class PendingCommand {
                 case Refused(var reason, _) -> lastReason = reason;
                 case Unknown(var reason) -> {
                     lastReason = reason;
-                    isDoubtful = true;
+                    isInDoubt = true;
                 }
             }
         }
-        calls.attemptLost(this, lost);
+        pending.attemptFailed(this, lost);
     }
 
     /// Begins an attempt and returns its number; 0 if one is in flight or the command is finished.
@@ -123,13 +123,13 @@ public final class PendingCommand {
 
     /// Fails the current attempt with an unknown outcome, because it may be in a part of the log
     /// that this member did not apply itself.
-    void doubt() {
+    void failAsUnknown() {
         int which;
         synchronized (this) {
             which = attempt;
         }
         if (which != 0) {
-            lost(which, new Unknown(Reason.NOT_LEADER));
+            attemptFailed(which, new Unknown(Reason.NOT_LEADER));
         }
     }
 
@@ -141,7 +141,7 @@ public final class PendingCommand {
             which = attempt;
         }
         if (which != 0) {
-            lost(which, new Refused(Reason.QUEUE_FULL, null));
+            attemptFailed(which, new Refused(Reason.QUEUE_FULL, null));
         }
     }
 
@@ -165,7 +165,7 @@ public final class PendingCommand {
         listeners = null;
         return taken == null
                 ? null
-                : outcome -> taken.forEach(listener -> PendingCommands.tell(listener, outcome));
+                : outcome -> taken.forEach(listener -> PendingCommands.deliver(listener, outcome));
     }
 
     enum Joined {
@@ -197,8 +197,8 @@ public final class PendingCommand {
     }
 
     /// Returns whether an attempt before the current one may have reached the log.
-    synchronized boolean isDoubtful() {
-        return isDoubtful;
+    synchronized boolean isInDoubt() {
+        return isInDoubt;
     }
 
     /// A failure and its listener, taken together so that no later attempt can contradict the
@@ -208,7 +208,7 @@ public final class PendingCommand {
     /// Finishes the command after a final refusal. The outcome is still unknown if an earlier
     /// attempt is in doubt. Returns null if the command was finished already.
     synchronized @Nullable End endAfter(Refused last) {
-        return end(isDoubtful ? new Unknown(last.reason()) : last);
+        return end(isInDoubt ? new Unknown(last.reason()) : last);
     }
 
     /// Finishes the command if its deadline has passed; otherwise, or if it was finished, returns
@@ -218,7 +218,7 @@ public final class PendingCommand {
             return null;
         }
         return end(
-                isDoubtful || attempt != 0
+                isInDoubt || attempt != 0
                         ? new Unknown(Reason.TIMED_OUT)
                         : new Refused(lastReason, null));
     }

@@ -37,7 +37,7 @@ final class PendingCommands implements AwaitedTransactions {
     }
 
     /// Wakes the timers that pending commands need. Any thread.
-    interface Watch {
+    interface Timers {
 
         /// A command waits for its next attempt: [#retry] is needed soon.
         void parked();
@@ -59,12 +59,12 @@ final class PendingCommands implements AwaitedTransactions {
 
     private final ConcurrentLinkedQueue<PendingCommand> parked = new ConcurrentLinkedQueue<>();
     private final Executor eventLoop;
-    private final Watch watch;
+    private final Timers timers;
     private volatile Route route = (_, _) -> false; // volatile: set while the node starts
 
-    PendingCommands(Executor eventLoop, Watch watch) {
+    PendingCommands(Executor eventLoop, Timers timers) {
         this.eventLoop = eventLoop;
-        this.watch = watch;
+        this.timers = timers;
     }
 
     void routeBy(Route newRoute) {
@@ -88,7 +88,8 @@ final class PendingCommands implements AwaitedTransactions {
     }
 
     /// @param appended see [Gateway#writeEarly]
-    void start(Command command, long deadline, @Nullable Runnable placed, Consumer<Outcome> done) {
+    void start(
+            Command command, long deadline, @Nullable Runnable appended, Consumer<Outcome> done) {
         var id = command.id();
         boolean hasAnswers = command instanceof Command.KvTxn;
         var bytes = CommandCodec.encode(command);
@@ -103,14 +104,14 @@ final class PendingCommands implements AwaitedTransactions {
                         CommandFootprints.of(command),
                         hasAnswers,
                         deadline,
-                        placed,
+                        appended,
                         done,
                         this);
         while (true) {
             var known = byId.putIfAbsent(id, call);
             if (known == null) {
                 commandBytes.addAndGet(bytes.length);
-                watch.waiting();
+                timers.waiting();
                 attempt(call);
                 return;
             }
@@ -129,7 +130,7 @@ final class PendingCommands implements AwaitedTransactions {
 
     private void refuse(Consumer<Outcome> done) {
         var refused = new NotApplied(new Refused(Reason.QUEUE_FULL, null));
-        eventLoop.execute(() -> tell(done, refused));
+        eventLoop.execute(() -> deliver(done, refused));
     }
 
     private void remove(PendingCommand call) {
@@ -141,16 +142,16 @@ final class PendingCommands implements AwaitedTransactions {
     private void attempt(PendingCommand call) {
         int number = call.beginAttempt();
         if (number != 0 && !route.send(call, number)) {
-            call.lost(number, new Refused(Reason.NOT_LEADER, null));
+            call.attemptFailed(number, new Refused(Reason.NOT_LEADER, null));
         }
     }
 
-    void attemptLost(PendingCommand call, ProposalFailure lost) {
+    void attemptFailed(PendingCommand call, ProposalFailure lost) {
         if (lost instanceof Refused refused && isFinal(refused.reason())) {
             finish(call, call.endAfter(refused));
         } else {
             parked.add(call);
-            watch.parked();
+            timers.parked();
         }
     }
 
@@ -192,7 +193,7 @@ final class PendingCommands implements AwaitedTransactions {
     private void finish(PendingCommand call, PendingCommand.@Nullable End end) {
         if (end != null) {
             remove(call);
-            eventLoop.execute(() -> tell(end.listener(), new NotApplied(end.why())));
+            eventLoop.execute(() -> deliver(end.listener(), new NotApplied(end.why())));
         }
     }
 
@@ -221,17 +222,17 @@ final class PendingCommands implements AwaitedTransactions {
         }
         // One hand-over for the whole entry.
         eventLoop.execute(() -> {
-            answers.forEach(a -> tell(a.listener, a.outcome));
-            due.forEach(PendingCommands::runAlone);
+            answers.forEach(a -> deliver(a.listener, a.outcome));
+            due.forEach(PendingCommands::runIsolated);
         });
     }
 
-    static void tell(Consumer<Outcome> listener, Outcome outcome) {
-        runAlone(() -> listener.accept(outcome));
+    static void deliver(Consumer<Outcome> listener, Outcome outcome) {
+        runIsolated(() -> listener.accept(outcome));
     }
 
     /// Runs a callback, and logs its failure so that the other callbacks still run.
-    private static void runAlone(Runnable answer) {
+    private static void runIsolated(Runnable answer) {
         try {
             answer.run();
         } catch (RuntimeException | Error e) {
@@ -252,7 +253,7 @@ final class PendingCommands implements AwaitedTransactions {
         if (!result.isRepeated() && !isExpired && !call.isExpected()) {
             // The client registered after the command was applied, so the responses were not kept.
             // A retry gets them as a repeated command.
-            call.doubt();
+            call.failAsUnknown();
             return;
         }
         remove(call);
@@ -265,13 +266,13 @@ final class PendingCommands implements AwaitedTransactions {
     /// Returns the client's outcome. An id that has expired at the first attempt was never
     /// executed; after an attempt in doubt, the outcome is unknown.
     private static Outcome outcome(LogPosition at, Result result, PendingCommand call) {
-        return result.verdict() instanceof Verdict.Expired && call.isDoubtful()
+        return result.verdict() instanceof Verdict.Expired && call.isInDoubt()
                 ? new NotApplied(new Unknown(Reason.TIMED_OUT))
                 : new Applied(at.term(), at.index(), result);
     }
 
     @Override
     public void installed() {
-        byId.values().forEach(PendingCommand::doubt);
+        byId.values().forEach(PendingCommand::failAsUnknown);
     }
 }

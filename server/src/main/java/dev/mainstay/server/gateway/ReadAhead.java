@@ -15,13 +15,13 @@ public final class ReadAhead {
     private static final Duration COLD = Duration.ofMillis(5);
 
     /// The other members get this many times as long as the local prefetch took.
-    private static final int PATIENCE = 4;
+    private static final int TIMEOUT_FACTOR = 4;
 
     private ReadAhead() {}
 
     /// Runs `propose` once the ranges of `command` are in memory, after reading them on a storage
     /// thread. Runs it at once for a command with only single keys, which apply prefetches itself.
-    public static void then(Command command, Gateway gateway, Runnable propose) {
+    public static void thenPropose(Command command, Gateway gateway, Runnable propose) {
         var ranges = NamedKeys.of(List.of(command)).ranges();
         if (ranges.isEmpty()) {
             propose.run();
@@ -34,7 +34,8 @@ public final class ReadAhead {
                 () -> {
                     var taken = Duration.ofNanos(System.nanoTime() - begin);
                     if (taken.compareTo(COLD) > 0) {
-                        gateway.readAheadElsewhere(command, taken.multipliedBy(PATIENCE), propose);
+                        gateway.readAheadElsewhere(
+                                command, taken.multipliedBy(TIMEOUT_FACTOR), propose);
                     } else {
                         propose.run();
                     }
@@ -42,7 +43,7 @@ public final class ReadAhead {
     }
 
     /// Like [#thenPropose], but prefetches on this member only.
-    public static void here(Command command, Gateway gateway, Runnable done) {
+    public static void locally(Command command, Gateway gateway, Runnable done) {
         read(NamedKeys.of(List.of(command)).ranges(), gateway, done);
     }
 

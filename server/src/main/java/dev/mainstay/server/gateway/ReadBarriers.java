@@ -136,7 +136,7 @@ final class ReadBarriers {
 
     /// Returns the staleness for a bounded read, and keeps the proof renewed for later ones.
     long stalenessMillis() {
-        freshness.wanted();
+        freshness.markWanted();
         return provenStalenessMillis();
     }
 
@@ -156,7 +156,7 @@ final class ReadBarriers {
                 deadline,
                 readiness -> {
                     if (readiness instanceof Readiness.Ready) {
-                        freshness.proven(asked);
+                        freshness.markProven(asked);
                     }
                     ready.accept(readiness);
                 });

@@ -47,7 +47,7 @@ final class Retention {
     private static final Write REVISION =
             new Write.Put(Key.copyOf(Keyspace.SYSTEM, (byte) 'r'), new byte[0]);
 
-    private final GroupGateway.Kept kept;
+    private final GroupGateway.RetentionLimits limits;
     private final SeenRevisions history;
     private final SeenRevisions outcomes;
     private final BoundedClock clock = new BoundedClock(System::nanoTime);
@@ -61,16 +61,16 @@ final class Retention {
 
     /// @param firstMicros when the state that this process started with had last changed
     Retention(
-            GroupGateway.Kept kept,
+            GroupGateway.RetentionLimits limits,
             Supplier<Store> store,
             long firstMicros,
             BooleanSupplier isDiskFull,
             TxnIds ids,
             Consumer<Command> write) {
         this.isDiskFull = isDiskFull;
-        this.kept = kept;
-        this.history = new SeenRevisions(micros(kept.history()) / STEPS, System::nanoTime);
-        this.outcomes = new SeenRevisions(micros(kept.outcome()) / STEPS, System::nanoTime);
+        this.limits = limits;
+        this.history = new SeenRevisions(micros(limits.history()) / STEPS, System::nanoTime);
+        this.outcomes = new SeenRevisions(micros(limits.outcome()) / STEPS, System::nanoTime);
         this.store = store;
         this.ids = ids;
         this.write = write;
@@ -78,7 +78,7 @@ final class Retention {
     }
 
     /// Samples the newest revision, and on the leader raises the floors that age or size makes due.
-    synchronized void look(boolean isLeading, long wallMicros) {
+    synchronized void enforce(boolean isLeading, long wallMicros) {
         var now = store.get();
         var position = now.position();
         long newest = position.revision();
@@ -107,7 +107,7 @@ final class Retention {
         long floor = historyFloor(now, nowMicros, kv, Math.min(bound, view.historyFloor()));
         // Replication slots override the age limit, but not the size limits.
         floor = Math.min(floor, slotsFloor(view));
-        if (kept.historyBytes() > 0 && now.historyBytes() > kept.historyBytes()) {
+        if (limits.historyBytes() > 0 && now.historyBytes() > limits.historyBytes()) {
             // Drop a tenth of the history at a time, until it fits.
             long revisions = view.position().revision() - view.historyFloor();
             floor = Math.max(floor, Math.min(bound, view.historyFloor() + (revisions + 9) / 10));
@@ -116,7 +116,7 @@ final class Retention {
             long newest = view.position().revision();
             floor = Math.max(floor, kv + (newest - kv + 1) / 2);
             if (newest - kv < FEW_REVISIONS && view.historyFloor() < newest) {
-                letBoundPass(newest);
+                advanceRecentBound(newest);
             }
         }
         boolean isDue = floor > kv || Math.min(floor, bound) > view.historyFloor();
@@ -145,7 +145,7 @@ final class Retention {
     /// deleted stay readable for running transactions. On a full disk hardly any commands come, so
     /// those rows would stay forever. The leader adds large commands without effect: each expects
     /// the absence of a key that never existed.
-    private void letBoundPass(long newest) {
+    private void advanceRecentBound(long newest) {
         var nowhere = Arrays.copyOf(new byte[] {Keyspace.SYSTEM}, IDLE_COMMAND_BYTES);
         var expects = List.<Expect>of(new Expect.Absent(Key.wrap(nowhere)));
         for (int i = 0; i < IDLE_COMMANDS; i++) {
@@ -160,7 +160,7 @@ final class Retention {
     /// @param kv the floor of etcd's keys, which clients can raise too
     /// @param others the floor of all other keys
     private long historyFloor(Store now, long nowMicros, long kv, long others) {
-        long age = micros(kept.history());
+        long age = micros(limits.history());
         long floor = revisionBefore(now, nowMicros, age, history);
         long step = revisionBefore(now, nowMicros, age + age / STEPS, history);
         if (step > kv) {
@@ -179,9 +179,9 @@ final class Retention {
 
     private void raiseOutcomes(Store now, ReadView view, long nowMicros) {
         long newest = view.position().revision();
-        long floor = revisionBefore(now, nowMicros, micros(kept.outcome()), outcomes);
+        long floor = revisionBefore(now, nowMicros, micros(limits.outcome()), outcomes);
         // Nearly every outcome belongs to a revision of its own.
-        floor = Math.max(floor, newest - kept.outcomes());
+        floor = Math.max(floor, newest - limits.outcomes());
         if (floor > view.outcomeFloor()) {
             write.accept(new RaiseOutcomeFloor(ids.next(), newest, floor));
         }

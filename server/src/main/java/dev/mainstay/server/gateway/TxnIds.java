@@ -14,7 +14,7 @@ final class TxnIds {
     /// Volatile: set once, when the log has answered.
     private volatile long incarnation = -1;
 
-    void incarnationIs(int number) {
+    void setIncarnation(int number) {
         incarnation = number;
     }
 

@@ -86,7 +86,7 @@ public final class AppliedIndex {
 
     /// Moves the index back, because a diverged state was replaced by one that may be older. Apply
     /// thread.
-    void replaced(long index) {
+    void rewind(long index) {
         applied = Math.min(applied, index);
     }
 

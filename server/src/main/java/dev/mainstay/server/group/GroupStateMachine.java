@@ -50,7 +50,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     public interface StoreOpener {
 
         /// @param onClosed runs once the store and its last view are closed
-        Store open(Path directory, Runnable gone);
+        Store open(Path directory, Runnable onClosed);
 
         /// Checks a checkpoint without opening it for writing, and returns its position.
         Position verify(Path image) throws IOException;
@@ -155,9 +155,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void spareSpace(long bytes) {
-        var told = store;
+        var current = store;
         try {
-            told.roomToMerge(bytes);
+            current.roomToMerge(bytes);
         } catch (IllegalStateException e) {
             // The store was replaced, or the member is stopping. A new store gets the next update.
             LOG.debug("the state does not hear of its space: {}", e.toString());
@@ -187,7 +187,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         // and cursors keep it alive; its files are deleted when the last one closes.
         later.accept(() -> closeReplaced(old));
         long index = store.position().index();
-        applied.replaced(index);
+        applied.rewind(index);
         awaited.applied(durable(), List.of(), applied.advance(index));
         awaited.installed();
     }

@@ -31,7 +31,7 @@ final class DivergenceGuard implements ServerInterceptor {
 
     /// To be called now and then.
     void look() {
-        if (gateway.isDeviant()) {
+        if (gateway.isDiverged()) {
             streams.end(REFUSAL, gateway.eventLoop());
         }
     }
@@ -39,7 +39,7 @@ final class DivergenceGuard implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata metadata, ServerCallHandler<Q, A> next) {
-        if (gateway.isDeviant()
+        if (gateway.isDiverged()
                 && !FOR_OPERATORS
                         .matcher(call.getMethodDescriptor().getFullMethodName())
                         .matches()) {

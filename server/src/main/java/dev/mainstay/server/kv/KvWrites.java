@@ -58,7 +58,8 @@ final class KvWrites {
     private void attempt(
             Making making, long deadline, Consumer<Written> written, Consumer<EtcdError> failed) {
         var command = making.make(gateway.newId(), gateway.since());
-        ReadAhead.then(command, gateway, () -> write(command, making, deadline, written, failed));
+        ReadAhead.thenPropose(
+                command, gateway, () -> write(command, making, deadline, written, failed));
     }
 
     private void write(

@@ -73,7 +73,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         if (request.getAlarm() == AlarmType.CORRUPT) {
             return response.build();
         }
-        for (var report : gateway.members().ask(ANSWER)) {
+        for (var report : gateway.members().collectReports(ANSWER)) {
             if (report.isDiskFull()) {
                 response.addAlarms(
                         AlarmMember.newBuilder()

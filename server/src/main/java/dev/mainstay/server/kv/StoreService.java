@@ -143,7 +143,7 @@ final class StoreService extends StoreGrpc.StoreImplBase {
                     new Command.KvTxn(
                             id, request.getSince(), txn.compares(), txn.success(), txn.failure());
             long deadline = limit().deadline();
-            ReadAhead.then(
+            ReadAhead.thenPropose(
                     command,
                     gateway,
                     () ->

@@ -141,7 +141,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
         for (var lost : response.getLostList()) {
             var sent = outstanding.remove(new TxnId(lost.getIdHigh(), lost.getIdLow()));
             if (sent != null) {
-                sent.call.lost(sent.attempt, lost(lost));
+                sent.call.attemptFailed(sent.attempt, lost(lost));
             }
         }
     }
@@ -155,36 +155,36 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
 
     @Override
     public void onError(Throwable t) {
-        broken();
+        markBroken();
     }
 
     @Override
     public void onCompleted() {
-        broken();
+        markBroken();
     }
 
     /// Closes the stream, because the leader has changed. Any thread.
-    void cut() {
+    void close() {
         isBroken = true;
         eventLoop.execute(() -> {
             if (requests != null) {
                 requests.cancel("another member leads", null);
             }
-            broken();
+            markBroken();
         });
     }
 
-    private void broken() {
+    private void markBroken() {
         isBroken = true;
         var lost = new ArrayList<>(outstanding.values());
         outstanding.clear();
-        lost.forEach(sent -> sent.call.lost(sent.attempt, new Unknown(Reason.NOT_LEADER)));
+        lost.forEach(sent -> sent.call.attemptFailed(sent.attempt, new Unknown(Reason.NOT_LEADER)));
         refuseWaiting();
     }
 
     private void refuseWaiting() {
         for (var sent = waiting.poll(); sent != null; sent = waiting.poll()) {
-            sent.call.lost(sent.attempt, new Refused(Reason.NOT_LEADER, null));
+            sent.call.attemptFailed(sent.attempt, new Refused(Reason.NOT_LEADER, null));
         }
     }
 }

@@ -54,7 +54,7 @@ public final class PeerLinks implements Peers, PeerCalls {
     private final Map<Member, TermStream> terms = new ConcurrentHashMap<>();
 
     /// The lease requests in flight. Any thread.
-    private final Set<Question> questions = ConcurrentHashMap.newKeySet();
+    private final Set<LeaseCall> leaseCalls = ConcurrentHashMap.newKeySet();
 
     /// @param connect creates a channel whose callbacks run on the event loop
     /// @param requestTimeout the timeout of term and read index requests
@@ -112,7 +112,7 @@ public final class PeerLinks implements Peers, PeerCalls {
                                 stub(member, requestTimeout)
                                         .term(
                                                 request,
-                                                new Single<>(
+                                                new UnaryObserver<>(
                                                         r -> answer.accept(r.getTerm()),
                                                         _ -> answer.accept(NO_ANSWER))),
                         requestTimeout.toNanos());
@@ -125,7 +125,7 @@ public final class PeerLinks implements Peers, PeerCalls {
         stub(leader, requestTimeout)
                 .readIndex(
                         ReadIndexRequest.newBuilder().setGroup(group).build(),
-                        new Single<>(
+                        new UnaryObserver<>(
                                 r ->
                                         done.accept(
                                                 r.getIndex() < 0
@@ -150,7 +150,7 @@ public final class PeerLinks implements Peers, PeerCalls {
     @Override
     public Fitness fitness(Member member) {
         return report(member, requestTimeout)
-                .map(said -> new Fitness(said.isDiskFull(), said.applied()))
+                .map(report -> new Fitness(report.isDiskFull(), report.applied()))
                 .orElse(Fitness.UNKNOWN);
     }
 
@@ -178,14 +178,15 @@ public final class PeerLinks implements Peers, PeerCalls {
 
     @Override
     public void readAhead(List<Member> members, Command command, Duration atMost, Runnable done) {
-        ColdRanges.ask(members.stream().map(this::channel).toList(), group, command, atMost, done);
+        ReadAheadRpc.ask(
+                members.stream().map(this::channel).toList(), group, command, atMost, done);
     }
 
     private synchronized ForwardStream streamTo(Member leader) {
         var stream = forwards;
         if (stream == null || !stream.isTo(leader) || stream.isBroken()) {
             if (stream != null) {
-                stream.cut();
+                stream.close();
             }
             stream = new ForwardStream(group, leader, eventLoop);
             stream.open(PeerGrpc.newStub(channels.to(leader.grpcAddress())));
@@ -195,13 +196,13 @@ public final class PeerLinks implements Peers, PeerCalls {
     }
 
     @Override
-    public synchronized void leaderIs(@Nullable Member leader) {
+    public synchronized void setLeader(@Nullable Member leader) {
         if (leader != null) {
-            questions.forEach(question -> question.endUnlessTo(leader.id()));
+            leaseCalls.forEach(leaseCall -> leaseCall.endUnlessTo(leader.id()));
         }
         var stream = forwards;
         if (stream != null && leader != null && !stream.isTo(leader)) {
-            stream.cut();
+            stream.close();
             forwards = null;
         }
     }
@@ -216,20 +217,20 @@ public final class PeerLinks implements Peers, PeerCalls {
         var request =
                 LeaseRequest.newBuilder().setGroup(group).setLease(lease).setRenew(renews).build();
         var timeout = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
-        var question = new Question(leader.id(), done);
-        questions.add(question);
-        stub(leader, timeout).lease(request, question);
+        var leaseCall = new LeaseCall(leader.id(), done);
+        leaseCalls.add(leaseCall);
+        stub(leader, timeout).lease(request, leaseCall);
     }
 
     /// A lease request. It is cancelled when the leader changes, because the old leader may stay
     /// silent for long.
-    private final class Question implements ClientResponseObserver<LeaseRequest, LeaseResponse> {
+    private final class LeaseCall implements ClientResponseObserver<LeaseRequest, LeaseResponse> {
 
         private final MemberId leader;
         private final Consumer<Answer> done;
         private volatile @Nullable ClientCallStreamObserver<LeaseRequest> call;
 
-        Question(MemberId leader, Consumer<Answer> done) {
+        LeaseCall(MemberId leader, Consumer<Answer> done) {
             this.leader = leader;
             this.done = done;
         }
@@ -248,13 +249,13 @@ public final class PeerLinks implements Peers, PeerCalls {
 
         @Override
         public void onNext(LeaseResponse response) {
-            questions.remove(this);
+            leaseCalls.remove(this);
             done.accept(answer(response));
         }
 
         @Override
         public void onError(Throwable t) {
-            questions.remove(this);
+            leaseCalls.remove(this);
             done.accept(new Answer.NoLeader(String.valueOf(t.getMessage())));
         }
 
@@ -348,7 +349,7 @@ public final class PeerLinks implements Peers, PeerCalls {
     public void close() {
         synchronized (this) {
             if (forwards != null) {
-                forwards.cut();
+                forwards.close();
                 forwards = null;
             }
         }
@@ -356,7 +357,7 @@ public final class PeerLinks implements Peers, PeerCalls {
     }
 
     /// Receives the response to a unary call, or the reason for its failure.
-    private record Single<T>(Consumer<T> answer, Consumer<String> failure)
+    private record UnaryObserver<T>(Consumer<T> answer, Consumer<String> failure)
             implements StreamObserver<T> {
 
         @Override

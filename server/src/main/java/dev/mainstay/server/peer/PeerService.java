@@ -113,17 +113,18 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     }
 
     /// Returns the service for [TermStream], to register beside [#bindService].
-    public ServerServiceDefinition terms() {
+    public ServerServiceDefinition termService() {
         return ServerServiceDefinition.builder(TermStream.SERVICE)
                 .addMethod(TermStream.ASK, ServerCalls.asyncBidiStreamingCall(this::answerTerms))
                 .build();
     }
 
-    /// Returns the service for [ColdRanges], to register beside [#bindService].
-    public ServerServiceDefinition coldRanges() {
-        return ColdRanges.definition(
+    /// Returns the service for [ReadAheadRpc], to register beside [#bindService].
+    public ServerServiceDefinition readAheadService() {
+        return ReadAheadRpc.definition(
                 group,
-                (command, done) -> ReadAhead.here(command, gateway, () -> eventLoop.execute(done)));
+                (command, done) ->
+                        ReadAhead.locally(command, gateway, () -> eventLoop.execute(done)));
     }
 
     private StreamObserver<TermRequest> answerTerms(StreamObserver<TermResponse> answers) {
@@ -201,7 +202,8 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     @Override
     public StreamObserver<ForwardRequest> forward(StreamObserver<ForwardResponse> answer) {
-        var back = new LostCommands((ServerCallStreamObserver<ForwardResponse>) answer, eventLoop);
+        var back =
+                new FailureReports((ServerCallStreamObserver<ForwardResponse>) answer, eventLoop);
         return new StreamObserver<>() {
             @Override
             public void onNext(ForwardRequest request) {
@@ -228,7 +230,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
 
     /// Proposes a forwarded command. It is decoded first, because every member must be able to read
     /// what is in the log.
-    private void propose(ForwardedCommand forwarded, LostCommands back) {
+    private void propose(ForwardedCommand forwarded, FailureReports back) {
         if (back.isOver) {
             return;
         }
@@ -236,7 +238,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         Consumer<ProposalFailure> lost = how -> back.add(lostCommand(forwarded, how));
         try {
             var command = CommandCodec.decode(ByteBuffer.wrap(bytes));
-            ReadAhead.then(
+            ReadAhead.thenPropose(
                     command,
                     gateway,
                     () -> log.propose(bytes, CommandFootprints.of(command), lost));
@@ -257,14 +259,14 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
     }
 
     /// Reports failed commands to their sender: any thread adds, the event loop sends and closes.
-    private static final class LostCommands {
+    private static final class FailureReports {
         private final ConcurrentLinkedQueue<LostCommand> waiting = new ConcurrentLinkedQueue<>();
         private final AtomicBoolean isScheduled = new AtomicBoolean();
         private final ServerCallStreamObserver<ForwardResponse> answer;
         private final Executor eventLoop;
         private boolean isOver;
 
-        LostCommands(ServerCallStreamObserver<ForwardResponse> answer, Executor eventLoop) {
+        FailureReports(ServerCallStreamObserver<ForwardResponse> answer, Executor eventLoop) {
             this.answer = answer;
             this.eventLoop = eventLoop;
             // Without a handler a stream that was cancelled would throw at the next answer.
@@ -339,7 +341,7 @@ public final class PeerService extends PeerGrpc.PeerImplBase {
         if (isForeign(request.getGroup(), answer)) {
             return;
         }
-        var own = gateway.members().own();
+        var own = gateway.members().ownReport();
         answer(
                 answer,
                 ReportResponse.newBuilder()

@@ -32,7 +32,7 @@ public final class ServedCheckpoints {
 
     private static final int CHUNK_BYTES = 1 << 18;
 
-    private record Shelved(OpenCheckpointResponse contents, Path directory) {}
+    private record Served(OpenCheckpointResponse contents, Path directory) {}
 
     private final Path parent;
     private final Supplier<Store> store;
@@ -41,7 +41,7 @@ public final class ServedCheckpoints {
     private final LogHolds holds;
 
     /// Guarded by `this`, like the next field.
-    private final Map<String, Shelved> shelved = new HashMap<>();
+    private final Map<String, Served> served = new HashMap<>();
 
     private final Map<String, Long> usedAt = new HashMap<>();
 
@@ -74,15 +74,15 @@ public final class ServedCheckpoints {
         }
         var name = UUID.randomUUID().toString();
         var directory = parent.resolve(name);
-        Shelved checkpoint;
+        Served checkpoint;
         try {
-            checkpoint = new Shelved(write(name, directory), directory);
+            checkpoint = new Served(write(name, directory), directory);
         } catch (IOException | RuntimeException e) {
             DirectoryTree.delete(directory);
             throw e;
         }
         synchronized (this) {
-            shelved.put(name, checkpoint);
+            served.put(name, checkpoint);
             usedAt.put(name, System.nanoTime());
         }
         return checkpoint.contents;
@@ -117,11 +117,11 @@ public final class ServedCheckpoints {
         }
     }
 
-    private synchronized Optional<Shelved> peek(String name) {
-        return Optional.ofNullable(shelved.get(name));
+    private synchronized Optional<Served> peek(String name) {
+        return Optional.ofNullable(served.get(name));
     }
 
-    private synchronized Optional<Shelved> find(String name) {
+    private synchronized Optional<Served> find(String name) {
         var found = peek(name);
         if (found.isPresent()) {
             usedAt.put(name, System.nanoTime());
@@ -151,9 +151,9 @@ public final class ServedCheckpoints {
     }
 
     void close(String name) throws IOException {
-        Shelved gone;
+        Served gone;
         synchronized (this) {
-            gone = shelved.remove(name);
+            gone = served.remove(name);
             usedAt.remove(name);
         }
         // A member that has the whole checkpoint asks for the following entries next.
@@ -165,7 +165,7 @@ public final class ServedCheckpoints {
 
     /// Deletes the checkpoints that have not been requested for a while. Called periodically;
     /// blocks.
-    public void tidy() throws IOException {
+    public void deleteUnused() throws IOException {
         long now = System.nanoTime();
         Map<String, Long> uses;
         synchronized (this) {

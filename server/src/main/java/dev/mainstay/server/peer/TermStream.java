@@ -36,14 +36,14 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
     /// at any time.
     private static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private record Question(LongConsumer answer, long since) {}
+    private record Request(LongConsumer answer, long since) {}
 
     private final TermRequest request;
-    private final Consumer<LongConsumer> alone;
+    private final Consumer<LongConsumer> unaryCall;
     private final long timeoutNanos;
 
     /// Guarded by `this`, like all below.
-    private final Queue<Question> open = new ArrayDeque<>();
+    private final Queue<Request> open = new ArrayDeque<>();
 
     private @Nullable ClientCallStreamObserver<TermRequest> call;
     private boolean isBroken;
@@ -53,9 +53,9 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
 
     /// @param unaryCall requests the term by a unary call
     /// @param timeoutNanos after which a missing response breaks the stream
-    TermStream(TermRequest request, Consumer<LongConsumer> alone, long timeoutNanos) {
+    TermStream(TermRequest request, Consumer<LongConsumer> unaryCall, long timeoutNanos) {
         this.request = request;
-        this.alone = alone;
+        this.unaryCall = unaryCall;
         this.timeoutNanos = timeoutNanos;
     }
 
@@ -88,12 +88,12 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
             isOld = oldSince != null;
             isAsked = stream != null;
             if (stream != null) {
-                open.add(new Question(answer, now));
+                open.add(new Request(answer, now));
                 stream.onNext(request);
             }
         }
         if (isOld) {
-            alone.accept(answer);
+            unaryCall.accept(answer);
         } else if (!isAsked) {
             answer.accept(Peers.NO_ANSWER);
         }
@@ -101,19 +101,19 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
 
     @Override
     public void onNext(TermResponse response) {
-        Question question;
+        Request pending;
         synchronized (this) {
-            question = open.poll();
+            pending = open.poll();
         }
-        if (question != null) {
-            question.answer.accept(response.getTerm());
+        if (pending != null) {
+            pending.answer.accept(response.getTerm());
         }
     }
 
     @Override
     public void onError(Throwable t) {
         if (Status.fromThrowable(t).getCode() == Status.Code.UNIMPLEMENTED) {
-            end(true).forEach(question -> alone.accept(question.answer));
+            end(true).forEach(pending -> unaryCall.accept(pending.answer));
         } else {
             onCompleted();
         }
@@ -121,10 +121,10 @@ final class TermStream implements ClientResponseObserver<TermRequest, TermRespon
 
     @Override
     public void onCompleted() {
-        end(false).forEach(question -> question.answer.accept(Peers.NO_ANSWER));
+        end(false).forEach(pending -> pending.answer.accept(Peers.NO_ANSWER));
     }
 
-    private synchronized List<Question> end(boolean isOld) {
+    private synchronized List<Request> end(boolean isOld) {
         isBroken = true;
         oldSince = isOld ? (Long) System.nanoTime() : null;
         var left = new ArrayList<>(open);

@@ -19,26 +19,26 @@ import java.util.Comparator;
 public final class ClusterSeeding implements AutoCloseable {
 
     private final Path directory;
-    private final Path aside;
+    private final Path staging;
 
     public ClusterSeeding(Path directory) throws IOException {
         this.directory = directory;
-        aside = directory.resolve("founding");
-        DurableFiles.deleteTree(aside);
-        Files.createDirectories(aside);
+        staging = directory.resolve("founding");
+        DurableFiles.deleteTree(staging);
+        Files.createDirectories(staging);
     }
 
     /// Returns the path at which the caller must put the state. It does not exist yet.
     public Path image() {
-        return aside.resolve("image");
+        return staging.resolve("image");
     }
 
     public void finish(Bootstrap who) throws IOException, CannotStartException {
-        who.write(aside);
-        var identity = Identity.claim(aside);
-        StoreDirectory.create(aside, identity.diskId()).adopt(image());
+        who.write(staging);
+        var identity = Identity.claim(staging);
+        StoreDirectory.create(staging, identity.diskId()).adopt(image());
         var made = new ArrayList<Path>();
-        try (var files = Files.list(aside)) {
+        try (var files = Files.list(staging)) {
             files.sorted(Comparator.comparingInt(ClusterSeeding::rank)).forEach(made::add);
         }
         for (var file : made) {
@@ -57,6 +57,6 @@ public final class ClusterSeeding implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        DurableFiles.deleteTree(aside);
+        DurableFiles.deleteTree(staging);
     }
 }

@@ -42,17 +42,17 @@ public final class MajorityRecovery {
         }
         var identity = Identity.claim(directory);
         identity.checkDisk(StoreDirectory.diskId(directory));
-        try (var founding = new ClusterSeeding(directory)) {
+        try (var seeding = new ClusterSeeding(directory)) {
             // The old state is only read, so the member can still rejoin if the operator declines.
             try (var old = StateImage.open(StoreDirectory.open(directory).current())) {
-                var _ = old.writeCheckpoint(founding.image());
+                var _ = old.writeCheckpoint(seeding.image());
             }
-            if (!consent.isGiven(replay(identity, founding.image()))) {
+            if (!consent.isGiven(replay(identity, seeding.image()))) {
                 return false;
             }
-            var _ = StateImage.found(founding.image());
-            putAway(directory, kept);
-            founding.finish(who);
+            var _ = StateImage.prepareNewCluster(seeding.image());
+            moveOldFiles(directory, kept);
+            seeding.finish(who);
             return true;
         }
     }
@@ -92,7 +92,7 @@ public final class MajorityRecovery {
         }
     }
 
-    private static void putAway(Path directory, Path kept) throws IOException {
+    private static void moveOldFiles(Path directory, Path kept) throws IOException {
         Files.createDirectory(kept);
         try (var files = Files.list(directory)) {
             for (var file : files.toList()) {

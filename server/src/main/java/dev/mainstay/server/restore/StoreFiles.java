@@ -44,9 +44,9 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
     }
 
     @Override
-    public Store open(Path directory, Runnable gone) {
+    public Store open(Path directory, Runnable onClosed) {
         return MvccStore.open(
-                RocksByteStore.open(directory, settings, gone),
+                RocksByteStore.open(directory, settings, onClosed),
                 feed,
                 StoreSettings.DEFAULT,
                 leases);
@@ -64,7 +64,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
 
     private Position check(Path image) throws IOException {
         var bytes = RocksByteStore.openReadOnly(image, settings);
-        try (var store = look(bytes)) {
+        try (var store = openPrivately(bytes)) {
             bytes.verify();
             var kept = store.digest();
             var computed = store.recomputeDigest();
@@ -77,7 +77,7 @@ public final class StoreFiles implements GroupStateMachine.StoreOpener {
         }
     }
 
-    private static Store look(RocksByteStore bytes) {
+    private static Store openPrivately(RocksByteStore bytes) {
         try {
             // A private feed, so that no watcher sees a state that is only being verified.
             return MvccStore.open(

@@ -28,7 +28,7 @@ public final class FileHandles {
 
     private final LongSupplier open;
     private final long max;
-    private final ThrottledWarnings complaints = new ThrottledWarnings();
+    private final ThrottledWarnings warnings = new ThrottledWarnings();
 
     /// Guarded by `this`, like the fields below.
     private long counted;
@@ -75,7 +75,7 @@ public final class FileHandles {
             return true;
         }
         refused++;
-        if (complaints.isDue()) {
+        if (warnings.isDue()) {
             LOG.warn(
                     "closes new connections: {} of {} file handles are in use, and files need the"
                             + " rest (ulimit -n; systemd: LimitNOFILE). Of others it tells once a"

@@ -25,7 +25,7 @@ public final class Journal {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX");
 
-    private static final Duration LAST_WORDS_MAX = Duration.ofSeconds(5);
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(5);
 
     private Journal() {}
 
@@ -77,7 +77,7 @@ public final class Journal {
                 .name("halt")
                 .start(() -> {
                     try {
-                        Thread.sleep(LAST_WORDS_MAX);
+                        Thread.sleep(FLUSH_TIMEOUT);
                     } catch (InterruptedException _) {
                         // Halt at once.
                     }

@@ -86,7 +86,7 @@ public final class Metrics implements Gauges {
     }
 
     /// Registers `mainstay_build_info`.
-    public void about(String member, String version) {
+    public void registerBuildInfo(String member, String version) {
         Gauge.builder("mainstay.build.info", () -> 1)
                 .description("1; which member this is, and of which version.")
                 .tags("member", member, "version", version)

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// and closes connections whose certificate is not trusted. Any thread.
 final class ClientCertificates {
 
-    private static final String DOOR = "etcd";
+    private static final String PORT_NAME = "etcd";
 
     private final Tls tls;
     private final ThrottledAudit audit = new ThrottledAudit();
@@ -33,26 +33,26 @@ final class ClientCertificates {
     }
 
     /// Returns the handler for one connection, which goes right after the TLS handler.
-    ChannelHandler reception() {
-        return new Reception();
+    ChannelHandler newHandler() {
+        return new CertificateCheck();
     }
 
     /// Closes the connections whose certificates are no longer trusted.
-    void look() {
-        open.forEach((connection, shown) -> {
-            if (!tls.isTrusted(shown)) {
-                sendAway(connection, shown);
+    void closeUntrusted() {
+        open.forEach((connection, chain) -> {
+            if (!tls.isTrusted(chain)) {
+                reject(connection, chain);
             }
         });
     }
 
-    private void sendAway(Channel connection, X509Certificate[] shown) {
-        audit.refused(DOOR, name(shown), from(connection), "the certificate is taken no more");
+    private void reject(Channel connection, X509Certificate[] chain) {
+        audit.refused(PORT_NAME, name(chain), from(connection), "the certificate is taken no more");
         PortUnification.hangUp(connection);
     }
 
-    private static String name(X509Certificate[] shown) {
-        return Objects.requireNonNullElse(Tls.commonName(shown), "");
+    private static String name(X509Certificate[] chain) {
+        return Objects.requireNonNullElse(Tls.commonName(chain), "");
     }
 
     private static String from(Channel connection) {
@@ -63,21 +63,21 @@ final class ClientCertificates {
 
     /// Checks the certificate before the first byte passes, because a handshake that resumes an
     /// earlier session does not. Runs on the connection's event loop.
-    private final class Reception extends ChannelInboundHandlerAdapter {
+    private final class CertificateCheck extends ChannelInboundHandlerAdapter {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             var connection = context.channel();
-            var shown = shown(connection);
-            if (shown != null && !tls.isTrusted(shown)) {
+            var chain = clientChain(connection);
+            if (chain != null && !tls.isTrusted(chain)) {
                 ReferenceCountUtil.release(bytes);
-                sendAway(connection, shown);
+                reject(connection, chain);
                 return;
             }
-            if (shown != null) {
-                open.put(connection, shown);
+            if (chain != null) {
+                open.put(connection, chain);
                 var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
-                audit.signedOn(DOOR, name(shown), from(connection), "certificate");
+                audit.signedOn(PORT_NAME, name(chain), from(connection), "certificate");
             }
             context.fireChannelRead(bytes);
             if (!context.isRemoved()) {
@@ -85,7 +85,7 @@ final class ClientCertificates {
             }
         }
 
-        private static X509Certificate @Nullable [] shown(Channel connection) {
+        private static X509Certificate @Nullable [] clientChain(Channel connection) {
             var secured = connection.pipeline().get(SslHandler.class);
             return secured == null ? null : Tls.shown(secured.engine().getSession());
         }
@@ -94,7 +94,8 @@ final class ClientCertificates {
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent end
                     && end.cause() instanceof SSLHandshakeException why) {
-                audit.refused(DOOR, "", from(context.channel()), String.valueOf(why.getMessage()));
+                audit.refused(
+                        PORT_NAME, "", from(context.channel()), String.valueOf(why.getMessage()));
             }
             context.fireUserEventTriggered(event);
         }

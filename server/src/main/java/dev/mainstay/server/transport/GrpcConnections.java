@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 final class GrpcConnections extends ServerTransportFilter {
 
     /// Present on a connection that has authenticated with a join token.
-    private static final Attributes.Key<Boolean> NEWCOMER =
+    private static final Attributes.Key<Boolean> HAS_JOIN_TOKEN =
             Attributes.Key.create("dev.mainstay.newcomer");
 
     private final Set<Attributes> open = ConcurrentHashMap.newKeySet();
 
     @Override
     public Attributes transportReady(Attributes connection) {
-        var shown = Tls.shown(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        var chain = Tls.shown(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
         var known =
-                JoinToken.isShown(shown)
-                        ? connection.toBuilder().set(NEWCOMER, true).build()
+                JoinToken.isShown(chain)
+                        ? connection.toBuilder().set(HAS_JOIN_TOKEN, true).build()
                         : connection;
         open.add(known);
         return known;
@@ -40,7 +40,7 @@ final class GrpcConnections extends ServerTransportFilter {
     /// Intercepts all calls: a client with a join token may call only the join service.
     <Q, A> ServerCall.Listener<Q> admit(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        if (call.getAttributes().get(NEWCOMER) == null
+        if (call.getAttributes().get(HAS_JOIN_TOKEN) == null
                 || JoinService.NAME.equals(call.getMethodDescriptor().getServiceName())) {
             return next.startCall(call, headers);
         }

@@ -83,14 +83,14 @@ public final class GrpcPort {
                 .keepAliveTimeout(2, TimeUnit.SECONDS)
                 .keepAliveWithoutCalls(true)
                 .disableRetry()
-                .intercept(new OfNobody())
+                .intercept(new RootContextInterceptor())
                 .build();
     }
 
     /// Starts calls to peers in the root gRPC context. Such a call serves many clients at once, so
     /// it must not inherit the cancellation and deadline of the client call that happened to start
     /// it.
-    private static final class OfNobody implements ClientInterceptor {
+    private static final class RootContextInterceptor implements ClientInterceptor {
 
         @Override
         public <Q, A> ClientCall<Q, A> interceptCall(
@@ -151,14 +151,14 @@ public final class GrpcPort {
                         .keepAliveTimeout(20, TimeUnit.SECONDS);
         services.forEach(builder::addService);
         PortUnification.configure(
-                builder, gateway.apply(channel), () -> tls == null ? null : tls.door());
+                builder, gateway.apply(channel), () -> tls == null ? null : tls.newDetector());
         server = builder.build().start();
     }
 
     /// Closes the connections whose certificates are no longer trusted.
-    public void look() {
+    public void closeUntrusted() {
         if (tls != null) {
-            tls.guests().look();
+            tls.clientCertificates().closeUntrusted();
         }
     }
 

@@ -29,7 +29,7 @@ public record GrpcTls(
         SslContext server,
         @Nullable SslContext members,
         boolean isRequired,
-        ClientCertificates guests) {
+        ClientCertificates clientCertificates) {
 
     private static final int HANDSHAKE = 0x16;
 
@@ -67,31 +67,32 @@ public record GrpcTls(
     }
 
     /// Returns the first handler of a new connection, which detects whether it uses TLS.
-    ChannelHandler door() {
-        return new Door(server, isRequired, guests.reception());
+    ChannelHandler newDetector() {
+        return new TlsDetector(server, isRequired, clientCertificates.newHandler());
     }
 
-    private static final class Door extends OptionalSslHandler {
+    private static final class TlsDetector extends OptionalSslHandler {
 
         private final boolean isRequired;
-        private final ChannelHandler reception;
+        private final ChannelHandler certificateCheck;
 
-        private Door(SslContext context, boolean isRequired, ChannelHandler reception) {
+        private TlsDetector(
+                SslContext context, boolean isRequired, ChannelHandler certificateCheck) {
             super(context);
             this.isRequired = isRequired;
-            this.reception = reception;
+            this.certificateCheck = certificateCheck;
         }
 
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
-            context.pipeline().addAfter(context.name(), null, reception);
+            context.pipeline().addAfter(context.name(), null, certificateCheck);
         }
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
                 throws Exception {
             boolean isPlain = in.isReadable() && in.getByte(in.readerIndex()) != HANDSHAKE;
-            if (isPlain && isRequired && !isNear(context)) {
+            if (isPlain && isRequired && !isLoopback(context)) {
                 in.skipBytes(in.readableBytes());
                 var _ = context.close();
                 return;
@@ -99,7 +100,7 @@ public record GrpcTls(
             super.decode(context, in, out);
         }
 
-        private static boolean isNear(ChannelHandlerContext context) {
+        private static boolean isLoopback(ChannelHandlerContext context) {
             return context.channel().remoteAddress() instanceof InetSocketAddress address
                     && address.getAddress().isLoopbackAddress();
         }

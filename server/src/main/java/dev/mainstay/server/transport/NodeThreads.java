@@ -39,7 +39,7 @@ public final class NodeThreads {
     private final EventLoop loop;
     private final ExecutorService storage;
     private final ScheduledThreadPoolExecutor timer;
-    private volatile boolean isEnding; // volatile: written by the stopping thread
+    private volatile boolean isStopping; // volatile: written by the stopping thread
 
     public NodeThreads() {
         loops =
@@ -108,7 +108,7 @@ public final class NodeThreads {
                     try {
                         run.run();
                     } catch (RuntimeException e) {
-                        if (!isEnding) {
+                        if (!isStopping) {
                             throw e;
                         }
                         LOG.debug("what it needed was closed already", e);
@@ -118,12 +118,12 @@ public final class NodeThreads {
 
     /// Marks the node as stopping. Upkeep tasks may fail from now on, because their resources are
     /// closed.
-    public void beginEnd() {
-        isEnding = true;
+    public void markStopping() {
+        isStopping = true;
     }
 
-    public boolean isEnding() {
-        return isEnding;
+    public boolean isStopping() {
+        return isStopping;
     }
 
     Executor storage() {

@@ -50,7 +50,7 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
 
     private long total;
 
-    private final ThrottledWarnings complaints = new ThrottledWarnings();
+    private final ThrottledWarnings warnings = new ThrottledWarnings();
 
     /// @param hangUp closes the connection with these attributes
     RequestBudget(Consumer<Attributes> hangUp) {
@@ -73,7 +73,7 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             @Override
             public void onHalfClose() {
-                request.hasCome();
+                request.onHalfClose();
                 super.onHalfClose();
             }
         };
@@ -100,12 +100,12 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
     }
 
     private void close(Attributes connection) {
-        complain(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+        logClosed(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         hangUp.accept(connection);
     }
 
-    private void complain(@Nullable SocketAddress address) {
-        if (complaints.isDue()) {
+    private void logClosed(@Nullable SocketAddress address) {
+        if (warnings.isDue()) {
             LOG.warn(
                     "hangs up on {}: unfinished requests take too much memory, and the oldest is"
                             + " its own. Of others it tells once a minute",
@@ -170,23 +170,23 @@ final class RequestBudget extends ServerStreamTracer.Factory implements ServerIn
         @Override
         public void inboundMessageRead(int number, long wireBytes, long plainBytes) {
             if (!isOnlyOne) {
-                over();
+                release();
             }
         }
 
         /// Called when the client has half-closed the call, which only then begins its work.
-        void hasCome() {
+        void onHalfClose() {
             if (bytes < LARGE_BYTES_MIN) {
-                over();
+                release();
             }
         }
 
         @Override
         public void streamClosed(Status status) {
-            over();
+            release();
         }
 
-        private void over() {
+        private void release() {
             if (counted > 0) {
                 remove(this);
             }

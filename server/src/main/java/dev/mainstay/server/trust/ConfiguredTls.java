@@ -20,7 +20,7 @@ public final class ConfiguredTls {
 
     public static Authenticators doorkeeper(NodeConfig config, @Nullable Tls tls)
             throws IOException {
-        var rules = config.security().hostRules();
+        var rules = config.security().hbaFile();
         return new Authenticators(
                 new LoginThrottle(),
                 tls,

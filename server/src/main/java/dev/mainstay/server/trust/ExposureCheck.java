@@ -42,9 +42,9 @@ public final class ExposureCheck {
         }
         if (config.isOpenToAll()) {
             if (isFounder || isGuarded) {
-                throw new CannotStartException(config.openness());
+                throw new CannotStartException(config.exposureMessage());
             }
-            LOG.warn("{}", config.openness());
+            LOG.warn("{}", config.exposureMessage());
         }
         return new ExposureCheck(isFounder);
     }

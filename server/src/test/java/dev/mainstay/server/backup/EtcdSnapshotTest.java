@@ -100,7 +100,7 @@ class EtcdSnapshotTest {
     void ourSnapshot_holdsAll_andWhatEtcdUnderstands() throws IOException {
         try (var store = StateImage.open(folder.resolve("state"))) {
             fill(store);
-            var made = new EtcdSnapshot(() -> store, 7, folder.resolve("scratch")).make();
+            var made = new EtcdSnapshot(() -> store, 7, folder.resolve("scratch")).create();
 
             assertThat(made.revision()).isEqualTo(store.position().revision());
             assertThat(BackupSource.check(made.file())).startsWith("revision " + made.revision());
@@ -120,7 +120,7 @@ class EtcdSnapshotTest {
                 var snapshot = new BoltReader(file)) {
             var _ = EtcdState.fill(rows, snapshot, 0);
         }
-        return StateImage.found(keys).hashKv();
+        return StateImage.prepareNewCluster(keys).hashKv();
     }
 
     /// Enough for three levels of pages, and a value that fills several.

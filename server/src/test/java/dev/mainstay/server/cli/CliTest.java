@@ -42,7 +42,11 @@ class CliTest {
     void theTableOfSettings_hasEveryKey() {
         for (var setting : NodeSettings.all().values()) {
             assertThat(SettingsCommand.row(setting))
-                    .contains(setting.key(), setting.shown(), setting.range(), setting.meaning());
+                    .contains(
+                            setting.key(),
+                            setting.shownDefault(),
+                            setting.range(),
+                            setting.description());
         }
     }
 

@@ -15,8 +15,8 @@ class NodeSettingsTest {
         assertThat(NodeSettings.all()).isNotEmpty();
         for (var setting : NodeSettings.all().values()) {
             assertThat(setting.key()).matches("[a-z]+(\\.[a-z_]+)+");
-            assertThat(setting.meaning()).as(setting.key()).endsWith(".").contains(" ");
-            assertThat(setting.shown()).as(setting.key()).isNotBlank();
+            assertThat(setting.description()).as(setting.key()).endsWith(".").contains(" ");
+            assertThat(setting.shownDefault()).as(setting.key()).isNotBlank();
             assertThat(setting.range()).as(setting.key()).isNotBlank();
             assertThat(setting.type()).as(setting.key()).isNotBlank();
         }
@@ -25,8 +25,8 @@ class NodeSettingsTest {
     @Test
     void everyDefault_isInItsRange_andReadsBackTheSame() throws BadConfig {
         for (var setting : NodeSettings.all().values()) {
-            if (setting.standard() != null) {
-                ConfigLoader.check(Map.of(setting.key(), setting.standard()));
+            if (setting.defaultValue() != null) {
+                ConfigLoader.check(Map.of(setting.key(), setting.defaultValue()));
             }
         }
     }

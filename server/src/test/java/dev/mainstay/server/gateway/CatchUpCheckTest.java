@@ -21,7 +21,7 @@ class CatchUpCheckTest {
     private boolean isProven;
     private long nanoTime;
     private Membership membership = Membership.NONE;
-    private final CatchUpCheck arrival =
+    private final CatchUpCheck catchUp =
             new CatchUpCheck(this::standing, () -> membership, () -> isProven, () -> nanoTime);
 
     private MemberStatus standing() {
@@ -39,25 +39,25 @@ class CatchUpCheckTest {
     @Test
     void aNodeThatStartsWithAllOthers_waitsForAProof_butNotForEver() {
         join();
-        assertThat(arrival.isOver()).isFalse();
+        assertThat(catchUp.isCaughtUp()).isFalse();
 
         nanoTime = TimeUnit.SECONDS.toNanos(15);
-        assertThat(arrival.isOver()).isTrue();
+        assertThat(catchUp.isCaughtUp()).isTrue();
     }
 
     @Test
     void aNewNode_hasArrived_onceItIsAMember_andHasWhatWasCommittedThen() {
         committed = 10;
         applied = 10;
-        assertThat(arrival.isOver()).isFalse();
+        assertThat(catchUp.isCaughtUp()).isFalse();
 
         join();
         committed = 20;
         isProven = true;
-        assertThat(arrival.isOver()).isFalse();
+        assertThat(catchUp.isCaughtUp()).isFalse();
 
         committed = 30;
         applied = 20;
-        assertThat(arrival.isOver()).isTrue();
+        assertThat(catchUp.isCaughtUp()).isTrue();
     }
 }

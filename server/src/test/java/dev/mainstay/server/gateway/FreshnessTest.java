@@ -71,8 +71,8 @@ class FreshnessTest {
     @Test
     void anOlderProof_doesNotReplaceANewerOne() {
         long now = System.nanoTime();
-        freshness.proven(now);
-        freshness.proven(now - Duration.ofHours(1).toNanos());
+        freshness.markProven(now);
+        freshness.markProven(now - Duration.ofHours(1).toNanos());
 
         assertThat(freshness.stalenessMillis()).isLessThan(Duration.ofMinutes(30).toMillis());
     }
@@ -82,7 +82,7 @@ class FreshnessTest {
         freshness.renew();
         assertThat(timer.getQueue()).isEmpty();
 
-        freshness.wanted();
+        freshness.markWanted();
 
         assertThat(timer.getQueue()).hasSize(1);
     }

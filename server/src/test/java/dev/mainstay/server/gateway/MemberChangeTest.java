@@ -32,7 +32,7 @@ class MemberChangeTest {
             throws Exception {
         answers.addAll(Arrays.asList(refusals));
         new MemberChange(add, remove == null ? null : remove.id(), List.of(OLD))
-                .make(left -> answer(), Duration.ofSeconds(20));
+                .run(left -> answer(), Duration.ofSeconds(20));
     }
 
     private void answer() throws LogOperationException {

@@ -34,7 +34,7 @@ class PendingCommandsTest {
     private record Sent(PendingCommand call, int attempt) {
 
         void lost(ProposalFailure how) {
-            call.lost(attempt, how);
+            call.attemptFailed(attempt, how);
         }
     }
 
@@ -44,9 +44,9 @@ class PendingCommandsTest {
     private final List<Sent> sent = new ArrayList<>();
     private final List<Outcome> told = new ArrayList<>();
     private final Watched watched = new Watched();
-    private final PendingCommands calls = new PendingCommands(loop::add, watched);
+    private final PendingCommands pending = new PendingCommands(loop::add, watched);
 
-    private static final class Watched implements PendingCommands.Watch {
+    private static final class Watched implements PendingCommands.Timers {
 
         private int parked;
         private int waiting;
@@ -64,7 +64,7 @@ class PendingCommandsTest {
 
     @BeforeEach
     void route() {
-        calls.routeBy((call, attempt) -> sent.add(new Sent(call, attempt)));
+        pending.routeBy((call, attempt) -> sent.add(new Sent(call, attempt)));
     }
 
     private void runLoop() {
@@ -92,39 +92,39 @@ class PendingCommandsTest {
     }
 
     private void apply(Result... results) {
-        calls.applied(AT, List.of(results), List.of());
+        pending.applied(AT, List.of(results), List.of());
         runLoop();
     }
 
     @Test
     void anAttemptOfUnknownFate_isMadeAgainUnderTheSameId() {
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         sent.getFirst().lost(new Unknown(Reason.NOT_LEADER));
-        calls.retry();
+        pending.retry();
 
         assertThat(sent).hasSize(2);
         assertThat(sent.getLast().call.id()).isEqualTo(id(1));
         apply(result(1, COMMITTED, true));
         assertThat(told).containsExactly(new Applied(2, AT.index(), result(1, COMMITTED, true)));
-        assertThat(calls.size()).isZero();
+        assertThat(pending.size()).isZero();
     }
 
     @Test
     void whoWatches_isToldThatACallWaits_andThatOneNeedsAnotherAttempt() {
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         assertThat(watched.waiting).isEqualTo(1);
         assertThat(watched.parked).isZero();
 
         sent.getFirst().lost(new Refused(Reason.NOT_LEADER, null));
         assertThat(watched.parked).isEqualTo(1);
-        assertThat(calls.hasParked()).isTrue();
+        assertThat(pending.hasParked()).isTrue();
     }
 
     @Test
     void aFullDisk_isARefusal_ofACallThatCannotHaveBeenCarriedOut() {
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         sent.getFirst().lost(new Refused(Reason.NOT_LEADER, null));
-        calls.retry();
+        pending.retry();
         sent.getLast().lost(new Refused(Reason.DISK_FULL, null));
         runLoop();
 
@@ -133,9 +133,9 @@ class PendingCommandsTest {
 
     @Test
     void aFullDisk_afterAnAttemptOfUnknownFate_leavesTheFateUnknown() {
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         sent.getFirst().lost(new Unknown(Reason.NOT_LEADER));
-        calls.retry();
+        pending.retry();
         sent.getLast().lost(new Refused(Reason.DISK_FULL, null));
         runLoop();
 
@@ -144,7 +144,7 @@ class PendingCommandsTest {
 
     @Test
     void anExpiredFirstAttempt_saysSo() {
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         apply(result(1, new Verdict.Expired(5), false));
 
         assertThat(told)
@@ -154,9 +154,9 @@ class PendingCommandsTest {
 
     @Test
     void anAttemptThatExpired_afterOneOfUnknownFate_leavesTheFateUnknown() {
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         sent.getFirst().lost(new Unknown(Reason.NOT_LEADER));
-        calls.retry();
+        pending.retry();
         apply(result(1, new Verdict.Expired(5), false));
 
         assertThat(told).containsExactly(new NotApplied(new Unknown(Reason.TIMED_OUT)));
@@ -165,10 +165,10 @@ class PendingCommandsTest {
     @Test
     void atItsDeadline_aCallThatWasOnlyRefused_isRefused_andOneUnderWay_isUnknown() {
         long deadline = System.nanoTime();
-        calls.start(put(1, 1), deadline, told::add);
-        calls.start(put(2, 1), deadline, told::add);
+        pending.start(put(1, 1), deadline, told::add);
+        pending.start(put(2, 1), deadline, told::add);
         sent.getFirst().lost(new Refused(Reason.NOT_LEADER, null));
-        calls.expire(deadline + 1);
+        pending.expire(deadline + 1);
         runLoop();
 
         assertThat(told)
@@ -179,22 +179,22 @@ class PendingCommandsTest {
 
     @Test
     void aReportAboutAnEarlierAttempt_changesNothing() {
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         var first = sent.getFirst();
         first.lost(new Unknown(Reason.NOT_LEADER));
-        calls.retry();
+        pending.retry();
         first.lost(new Refused(Reason.DISK_FULL, null));
         runLoop();
 
         assertThat(told).isEmpty();
-        assertThat(calls.hasParked()).isFalse();
+        assertThat(pending.hasParked()).isFalse();
     }
 
     @Test
     void afterAnInstall_whatWaitedIsAskedForAgain() {
-        calls.start(put(1, 1), LATER, told::add);
-        calls.installed();
-        calls.retry();
+        pending.start(put(1, 1), LATER, told::add);
+        pending.installed();
+        pending.retry();
 
         assertThat(sent).hasSize(2);
         apply(result(1, COMMITTED, true));
@@ -204,59 +204,59 @@ class PendingCommandsTest {
     @Test
     void commandsThatWait_areBoundedInBytes_andTheRestIsRefusedOnTheEventLoop() {
         for (int i = 0; i < 63; i++) {
-            calls.start(put(i, 1 << 20), LATER, told::add);
+            pending.start(put(i, 1 << 20), LATER, told::add);
         }
-        calls.start(put(63, 2 << 20), LATER, told::add);
+        pending.start(put(63, 2 << 20), LATER, told::add);
         assertThat(told).isEmpty();
         runLoop();
         assertThat(told).containsExactly(new NotApplied(new Refused(Reason.QUEUE_FULL, null)));
 
-        calls.isAwaited(id(0));
+        pending.isAwaited(id(0));
         apply(result(0, COMMITTED, false));
-        calls.start(put(64, 1 << 20), LATER, told::add);
+        pending.start(put(64, 1 << 20), LATER, told::add);
         runLoop();
 
-        assertThat(calls.size()).isEqualTo(63);
+        assertThat(pending.size()).isEqualTo(63);
         assertThat(told).hasSize(2);
     }
 
     @Test
     void aNewBoundInBytes_holdsForTheNextCommand() {
-        calls.start(put(1, 1_000), LATER, told::add);
-        calls.limitBytes(1_500);
+        pending.start(put(1, 1_000), LATER, told::add);
+        pending.limitBytes(1_500);
 
-        calls.start(put(2, 1_000), LATER, told::add);
+        pending.start(put(2, 1_000), LATER, told::add);
         runLoop();
 
         assertThat(told).containsExactly(new NotApplied(new Refused(Reason.QUEUE_FULL, null)));
-        assertThat(calls.bytes()).isBetween(1_000L, 1_500L);
+        assertThat(pending.bytes()).isBetween(1_000L, 1_500L);
     }
 
     @Test
     void atItsDeadline_aCallLeaves_andMakesRoom_alsoWhileThereIsNoLeader() {
-        calls.routeBy((_, _) -> false);
+        pending.routeBy((_, _) -> false);
         long soon = System.nanoTime();
-        calls.start(put(1, 33 << 20), soon, told::add);
-        calls.expire(soon + 1);
-        calls.start(put(2, 33 << 20), LATER, told::add);
+        pending.start(put(1, 33 << 20), soon, told::add);
+        pending.expire(soon + 1);
+        pending.start(put(2, 33 << 20), LATER, told::add);
         runLoop();
 
         assertThat(told).containsExactly(new NotApplied(new Refused(Reason.NOT_LEADER, null)));
-        assertThat(calls.size()).isEqualTo(1);
-        calls.expire(LATER + 1);
-        calls.retry();
-        assertThat(calls.size()).isZero();
-        assertThat(calls.hasParked()).isFalse();
+        assertThat(pending.size()).isEqualTo(1);
+        pending.expire(LATER + 1);
+        pending.retry();
+        assertThat(pending.size()).isZero();
+        assertThat(pending.hasParked()).isFalse();
     }
 
     /// The event loop may be busy: between the verdict and its being told lies time.
     @Test
     void aCallThatIsToBeRefused_isAttemptedNoMore() {
         long soon = System.nanoTime();
-        calls.start(put(1, 1), soon, told::add);
+        pending.start(put(1, 1), soon, told::add);
         sent.getFirst().lost(new Refused(Reason.NOT_LEADER, null));
-        calls.expire(soon + 1);
-        calls.retry();
+        pending.expire(soon + 1);
+        pending.retry();
         runLoop();
 
         assertThat(sent).hasSize(1);
@@ -266,13 +266,13 @@ class PendingCommandsTest {
     @Test
     void whoJoinsACall_isToldTheSame_andWaitsUntilItsOwnDeadline() {
         long soon = System.nanoTime();
-        calls.start(put(1, 1), soon, told::add);
-        calls.start(put(1, 1), LATER, told::add);
-        calls.expire(soon + 1);
+        pending.start(put(1, 1), soon, told::add);
+        pending.start(put(1, 1), LATER, told::add);
+        pending.expire(soon + 1);
         runLoop();
         assertThat(told).isEmpty();
 
-        calls.isAwaited(id(1));
+        pending.isAwaited(id(1));
         apply(result(1, COMMITTED, false));
 
         assertThat(sent).hasSize(1);
@@ -281,12 +281,12 @@ class PendingCommandsTest {
 
     @Test
     void whatWasPostponed_isSentAgain_andNobodyHearsOfIt() {
-        calls.start(put(1, 1), LATER, told::add);
-        calls.isAwaited(id(1));
+        pending.start(put(1, 1), LATER, told::add);
+        pending.isAwaited(id(1));
         apply(result(1, new Verdict.Postponed(5), false));
         assertThat(told).isEmpty();
 
-        calls.retry();
+        pending.retry();
         assertThat(sent).hasSize(2);
         apply(result(1, COMMITTED, false));
 
@@ -295,13 +295,13 @@ class PendingCommandsTest {
 
     @Test
     void whoJoinsACallThatAppliedWithoutKeepingAnswers_getsThemAsARepetition() {
-        calls.start(new Command.VoidTxn(id(1), 1), LATER, told::add);
-        calls.start(put(1, 1), LATER, told::add);
+        pending.start(new Command.VoidTxn(id(1), 1), LATER, told::add);
+        pending.start(put(1, 1), LATER, told::add);
         // Apply had looked before either was here, so it kept nothing.
         apply(new Result(id(1), COMMITTED, false, List.of()));
         assertThat(told).isEmpty();
 
-        calls.retry();
+        pending.retry();
         apply(result(1, COMMITTED, true));
         assertThat(told).hasSize(2);
     }
@@ -309,16 +309,16 @@ class PendingCommandsTest {
     @Test
     void aListenerThatFails_takesNobodysAnswerWithIt() {
         var reads = new AtomicInteger();
-        calls.start(
+        pending.start(
                 put(1, 1),
                 LATER,
                 outcome -> {
                     throw new IllegalStateException("the client is gone");
                 });
-        calls.start(put(2, 1), LATER, told::add);
-        calls.isAwaited(id(1));
-        calls.isAwaited(id(2));
-        calls.applied(
+        pending.start(put(2, 1), LATER, told::add);
+        pending.isAwaited(id(1));
+        pending.isAwaited(id(2));
+        pending.applied(
                 AT,
                 List.of(result(1, COMMITTED, false), result(2, COMMITTED, false)),
                 List.of(
@@ -334,15 +334,15 @@ class PendingCommandsTest {
 
     @Test
     void theSameTransaction_isAwaitedByAFewOnly_andOneThatFailsSilencesNobody() {
-        calls.start(put(1, 1), LATER, told::add);
-        calls.start(
+        pending.start(put(1, 1), LATER, told::add);
+        pending.start(
                 put(1, 1),
                 LATER,
                 _ -> {
                     throw new StackOverflowError();
                 });
         for (int i = 0; i < 200; i++) {
-            calls.start(put(1, 1), LATER, told::add);
+            pending.start(put(1, 1), LATER, told::add);
         }
         runLoop();
         assertThat(told)

@@ -73,14 +73,14 @@ class RetentionTest {
 
     /// Looks as often as it takes, and says to where each look has raised the floor.
     private static List<Long> floorsUnder(long historyBytes, boolean isLeading) {
-        var kept = new GroupGateway.Kept(DAY, historyBytes, DAY, 1_000_000);
-        var floors =
+        var kept = new GroupGateway.RetentionLimits(DAY, historyBytes, DAY, 1_000_000);
+        var retention =
                 new Retention(
                         kept, () -> store, NOW_MICROS, () -> false, IDS, RetentionTest::apply);
         var raised = new ArrayList<Long>();
         while (true) {
             long before = floor();
-            floors.look(isLeading, NOW_MICROS);
+            retention.enforce(isLeading, NOW_MICROS);
             if (floor() == before) {
                 return raised;
             }
@@ -99,21 +99,21 @@ class RetentionTest {
         try (var small =
                 MvccStore.open(new MemoryByteStore(), new ChangeFeed(1), StoreSettings.DEFAULT)) {
             var slot = Keyspace.SLOTS.from();
-            var kept = new GroupGateway.Kept(Duration.ZERO, 0, DAY, 1_000_000);
-            var floors =
+            var kept = new GroupGateway.RetentionLimits(Duration.ZERO, 0, DAY, 1_000_000);
+            var retention =
                     new Retention(
                             kept, () -> small, NOW_MICROS, () -> false, IDS, c -> apply(small, c));
             for (int i = 0; i < 5; i++) {
                 write(small, new Write.Put(slot, ByteBuffer.allocate(8).putLong(3).array()));
             }
-            floors.look(true, NOW_MICROS);
-            floors.look(true, NOW_MICROS);
+            retention.enforce(true, NOW_MICROS);
+            retention.enforce(true, NOW_MICROS);
             try (var view = small.openReadView()) {
                 assertThat(view.kvFloor()).isEqualTo(3);
             }
 
             write(small, new Write.Delete(slot));
-            floors.look(true, NOW_MICROS);
+            retention.enforce(true, NOW_MICROS);
 
             try (var view = small.openReadView()) {
                 assertThat(view.kvFloor()).isGreaterThan(3);

@@ -97,7 +97,7 @@ public final class LiveMember implements LocalGroup.Crew {
                                 "test",
                                 Duration.ofMillis(50),
                                 Duration.ofSeconds(5),
-                                new GroupGateway.Kept(
+                                new GroupGateway.RetentionLimits(
                                         fittings.history, 0, fittings.outcome, fittings.outcomes)),
                         new GroupGateway.Threads(loop, storage, timer),
                         lastWords::add);
@@ -168,7 +168,7 @@ public final class LiveMember implements LocalGroup.Crew {
                     InProcessServerBuilder.forName(member.grpcAddress())
                             .executor(loop)
                             .addService(service)
-                            .addService(service.terms())
+                            .addService(service.termService())
                             .addService(desk.definition())
                             .build()
                             .start();

@@ -47,7 +47,7 @@ class MembersTest {
             clientOf(joiner).put("key", "by the new one");
             assertThat(clientOf(leader).get("key")).isEqualTo("by the new one");
             Await.until("known everywhere", () -> voters(follower).size() == 4);
-            var reports = joiner.gateway().members().ask(PATIENCE);
+            var reports = joiner.gateway().members().collectReports(PATIENCE);
             assertThat(reports).hasSize(4).noneMatch(r -> r.role().equals("down"));
         }
     }
@@ -127,7 +127,7 @@ class MembersTest {
             assertThat(clientOf(joiner).get("key")).isEqualTo("value");
             clientOf(joiner).put("key", "by the replica");
             Await.until("known", () -> follower.gateway().membership().isReplica(joiner.id()));
-            assertThat(follower.gateway().members().ask(PATIENCE))
+            assertThat(follower.gateway().members().collectReports(PATIENCE))
                     .filteredOn(report -> report.role().equals("replica"))
                     .singleElement()
                     .satisfies(report -> assertThat(report.member().id()).isEqualTo(joiner.id()));

@@ -41,7 +41,7 @@ class SpaceTest {
             for (var member : members.running()) {
                 Await.until("noticed", () -> member.gateway().isDiskFull());
             }
-            assertThat(leader.gateway().members().ask(Duration.ofSeconds(10)))
+            assertThat(leader.gateway().members().collectReports(Duration.ofSeconds(10)))
                     .hasSize(3)
                     .allMatch(Members.MemberReport::isDiskFull);
 

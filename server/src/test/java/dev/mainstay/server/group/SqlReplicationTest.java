@@ -197,11 +197,11 @@ class SqlReplicationTest {
                     var asked = Thread.startVirtualThread(() -> ask(comparisons.getFirst()));
                     while (asked.isAlive()) {
                         comparisons.forEach(DigestCheck::runUpkeep);
-                        seen.add(wrong.gateway().isDeviant());
+                        seen.add(wrong.gateway().isDiverged());
                     }
                     return seen.contains(true)
                             && comparisons.getFirst().checkNow(Duration.ZERO).size() == 3
-                            && members.running().stream().noneMatch(m -> m.gateway().isDeviant())
+                            && members.running().stream().noneMatch(m -> m.gateway().isDiverged())
                             && wrong.store().openReadView().setting("stray") == null;
                 });
     }
@@ -221,7 +221,7 @@ class SqlReplicationTest {
             var query = "SELECT count(*) FROM pg_class";
             statement.execute("SELECT pg_wal_replay_pause()");
 
-            wrong.gateway().setDeviant(true);
+            wrong.gateway().setDiverged(true);
             try {
                 assertIsInRecovery(() -> statement.execute(query));
                 assertIsInRecovery(() -> connect(port).close());
@@ -230,7 +230,7 @@ class SqlReplicationTest {
                     assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(recency).close());
                 }
             } finally {
-                wrong.gateway().setDeviant(false);
+                wrong.gateway().setDiverged(false);
             }
 
             assertThat(statement.executeQuery(query).next()).isTrue();

@@ -301,12 +301,12 @@ final class FakeGateway implements Gateway, Leases, AutoCloseable {
     }
 
     @Override
-    public boolean isDeviant() {
+    public boolean isDiverged() {
         return isDeviant;
     }
 
     @Override
-    public void setDeviant(boolean isDeviant) {
+    public void setDiverged(boolean isDeviant) {
         this.isDeviant = isDeviant;
     }
 

@@ -40,7 +40,7 @@ final class FakeMembers implements Members {
     }
 
     @Override
-    public List<MemberReport> ask(Duration timeout) {
+    public List<MemberReport> collectReports(Duration timeout) {
         return members.stream()
                 .flatMap(view -> Optional.ofNullable(view.member()).stream())
                 .map(m -> new MemberReport(m, "follower", 2, 1, 0, "1", fullDisks.contains(m.id())))

@@ -78,14 +78,14 @@ class LeaderRequiredTest {
                 .onNext(LeaseKeepAliveRequest.newBuilder().setID(77).build());
         kept.answers.acquire();
 
-        etcd.gateway.setDeviant(true);
+        etcd.gateway.setDiverged(true);
         etcd.services.lookForDeviation();
 
         assertThat(EtcdFixture.error(() -> etcd.get("a"))).startsWith("14 this member did not");
         assertThat(kept.end.get(60, TimeUnit.SECONDS)).startsWith("UNAVAILABLE this member");
         assertThat(etcd.maintenance().status(StatusRequest.getDefaultInstance()).hasHeader())
                 .isTrue();
-        etcd.gateway.setDeviant(false);
+        etcd.gateway.setDiverged(false);
         assertThat(etcd.get("a").getCount()).isZero();
     }
 

@@ -23,9 +23,9 @@ class ClusterSeedingTest {
 
     @Test
     void aFinishedDirectory_startsAsTheFirstMember_withTheStateThatWasPutThere() throws Exception {
-        try (var founding = new ClusterSeeding(directory)) {
-            StateImage.open(founding.image()).close();
-            founding.finish(WHO);
+        try (var seeding = new ClusterSeeding(directory)) {
+            StateImage.open(seeding.image()).close();
+            seeding.finish(WHO);
         }
         var identity = Identity.claim(directory);
         assertThat(identity.member()).isEqualTo(SELF);
@@ -36,8 +36,8 @@ class ClusterSeedingTest {
 
     @Test
     void oneThatWasGivenUp_isAsItWas() throws Exception {
-        try (var founding = new ClusterSeeding(directory)) {
-            StateImage.open(founding.image()).close();
+        try (var seeding = new ClusterSeeding(directory)) {
+            StateImage.open(seeding.image()).close();
         }
         assertThat(directory).isEmptyDirectory();
     }

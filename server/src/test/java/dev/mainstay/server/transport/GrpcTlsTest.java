@@ -106,7 +106,7 @@ class GrpcTlsTest {
                     new NodeConfig.Security(
                             files.certificate(), files.key(), null, isRequired, true);
             var tls = Objects.requireNonNull(GrpcTls.of(open, security));
-            var channel = new EmbeddedChannel(tls.door());
+            var channel = new EmbeddedChannel(tls.newDetector());
 
             channel.writeInbound(Unpooled.copiedBuffer("GET / HTTP/1.1", US_ASCII));
 
@@ -169,7 +169,7 @@ class GrpcTlsTest {
             assertThat(watch.next().getStatus()).isEqualTo(ServingStatus.SERVING);
 
             ours.revoke(gone, tls);
-            called.look();
+            called.closeUntrusted();
 
             assertThatThrownBy(watch::next).hasMessageContaining("UNAVAILABLE");
             assertThatThrownBy(() -> ask(caller, called))
@@ -216,7 +216,7 @@ class GrpcTlsTest {
             try (var resumed = connect(client, called)) {
                 assertThat(isAnswered(resumed)).isFalse();
             }
-            called.look();
+            called.closeUntrusted();
 
             assertThat(isAnswered(other)).isTrue();
             assertThat(isAnswered(before)).isFalse();

@@ -21,7 +21,7 @@ final class Health {
 
     private final Gateway gateway;
     private final MemberStatus standing;
-    private final boolean isDeviant;
+    private final boolean isDiverged;
     private final boolean isStarting;
 
     /// The cached result of [#isPrimary]; null before its first call.
@@ -31,7 +31,7 @@ final class Health {
     Health(Gateway gateway) {
         this.gateway = gateway;
         this.standing = gateway.standing();
-        this.isDeviant = gateway.isDeviant();
+        this.isDiverged = gateway.isDiverged();
         this.isStarting = gateway.isStarting();
     }
 
@@ -40,7 +40,7 @@ final class Health {
     /// Every voting follower belongs to the quorum that acknowledges a commit, as under Patroni's
     /// `synchronous_mode: quorum`. It is a synchronous standby, which has every acknowledged commit
     /// on disk, only if no majority exists without it.
-    boolean isYes(HealthCheck check, HealthQuery query) {
+    boolean passes(HealthCheck check, HealthQuery query) {
         return switch (check) {
             case PRIMARY -> isPrimary();
             case STANDBY_LEADER -> false;
@@ -62,7 +62,7 @@ final class Health {
     /// Blocks briefly.
     private boolean isPrimary() {
         if (isProven == null) {
-            isProven = !isDeviant && claimsToLead() && provesToLead();
+            isProven = !isDiverged && claimsToLead() && provesToLead();
         }
         return isProven;
     }
@@ -96,7 +96,7 @@ final class Health {
     }
 
     private boolean isRunning() {
-        return !isDeviant && standing.role() != Role.STOPPED && standing.role() != Role.JOINING;
+        return !isDiverged && standing.role() != Role.STOPPED && standing.role() != Role.JOINING;
     }
 
     private boolean isStandby() {
@@ -165,7 +165,7 @@ final class Health {
         return switch (standing.role()) {
             case LEADER, FOLLOWER, CANDIDATE -> {
                 var otherwise = isStarting && !standing.isLeader() ? "starting" : "running";
-                yield isDeviant ? "creating replica" : otherwise;
+                yield isDiverged ? "creating replica" : otherwise;
             }
             case JOINING -> "creating replica";
             case STOPPED -> "stopped";

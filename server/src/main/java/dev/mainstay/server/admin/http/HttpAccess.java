@@ -14,37 +14,37 @@ import org.jspecify.annotations.Nullable;
 record HttpAccess(NodeConfig.Security security, MonitorAccess monitors, @Nullable Tls tls) {
 
     /// The address and the credentials of a request.
-    record Onlooker(
+    record Caller(
             InetAddress address,
-            X509Certificate @Nullable [] shown,
+            X509Certificate @Nullable [] chain,
             @Nullable String authorization,
             @Nullable String operator) {}
 
     /// @param status the HTTP status code
-    record Objection(int status, String why) {}
+    record Denial(int status, String why) {}
 
     /// Returns why the caller is refused; null if it is allowed.
-    @Nullable Objection objection(Onlooker who) throws InterruptedException {
-        var from = who.address().getHostAddress();
-        if (security.isStranger(who.address())) {
+    @Nullable Denial denial(Caller caller) throws InterruptedException {
+        var from = caller.address().getHostAddress();
+        if (security.needsTls(caller.address())) {
             if (tls == null) {
-                return new Objection(403, "not without TLS: the gRPC port has /metrics by https");
+                return new Denial(403, "not without TLS: the gRPC port has /metrics by https");
             }
             // If passwords are required, a password can replace the certificate.
             if (tls.asksClients()
-                    && !isGuest(tls, who.shown())
+                    && !isTrustedClient(tls, caller.chain())
                     && monitors.admit(null, null, from)) {
-                return new Objection(403, "only with a certificate");
+                return new Denial(403, "only with a certificate");
             }
         }
-        return monitors.admit(who.authorization(), who.operator(), from)
+        return monitors.admit(caller.authorization(), caller.operator(), from)
                 ? null
-                : new Objection(401, MonitorAccess.FOR_WHOM);
+                : new Denial(401, MonitorAccess.FOR_WHOM);
     }
 
     /// Returns whether a chain is a trusted client certificate. A join token is good only for
     /// joining, and a certificate may have been revoked since the connection began.
-    private static boolean isGuest(Tls tls, X509Certificate @Nullable [] shown) {
-        return shown != null && !JoinToken.isShown(shown) && tls.isTrusted(shown);
+    private static boolean isTrustedClient(Tls tls, X509Certificate @Nullable [] chain) {
+        return chain != null && !JoinToken.isShown(chain) && tls.isTrusted(chain);
     }
 }

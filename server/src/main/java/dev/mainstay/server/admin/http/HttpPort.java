@@ -43,38 +43,39 @@ public final class HttpPort implements AutoCloseable {
     private final Gateway gateway;
     private final Metrics metrics;
     private final StatusPages pages;
-    private final HttpAccess onlookers;
+    private final HttpAccess access;
     private final ThrottledAudit audit = new ThrottledAudit();
 
-    private HttpPort(NodeConfig config, Gateway gateway, Metrics metrics, Guards guards)
+    private HttpPort(NodeConfig config, Gateway gateway, Metrics metrics, Security security)
             throws IOException {
         this.gateway = gateway;
         this.metrics = metrics;
         this.pages = new StatusPages(gateway, config);
-        this.onlookers = new HttpAccess(config.security(), guards.monitors, guards.tls);
-        bound(FileHandles.OF_PROCESS.setAsideForHttp(config.http().connectionsMax()));
+        this.access = new HttpAccess(config.security(), security.monitors, security.tls);
+        setLimits(FileHandles.OF_PROCESS.setAsideForHttp(config.http().connectionsMax()));
         var listen = config.listen();
-        server = server(new InetSocketAddress(listen.host(), listen.httpPort()), guards.tls);
+        server = server(new InetSocketAddress(listen.host(), listen.httpPort()), security.tls);
         server.setExecutor(threads);
         server.createContext("/", this::handle);
         server.start();
     }
 
     /// Opens the port. The caller closes it.
-    public static HttpPort open(NodeConfig config, Gateway gateway, Metrics metrics, Guards guards)
+    public static HttpPort open(
+            NodeConfig config, Gateway gateway, Metrics metrics, Security security)
             throws IOException {
-        return new HttpPort(config, gateway, metrics, guards);
+        return new HttpPort(config, gateway, metrics, security);
     }
 
     public static HttpPort open(NodeConfig config, Gateway gateway, Metrics metrics)
             throws IOException {
-        return open(config, gateway, metrics, new Guards(MonitorAccess.ANYBODY, null));
+        return open(config, gateway, metrics, new Security(MonitorAccess.ANYBODY, null));
     }
 
     /// The port's access control and encryption.
     ///
     /// @param tls null for plain text
-    public record Guards(MonitorAccess monitors, @Nullable Tls tls) {}
+    public record Security(MonitorAccess monitors, @Nullable Tls tls) {}
 
     private static HttpServer server(InetSocketAddress address, @Nullable Tls tls)
             throws IOException {
@@ -82,14 +83,14 @@ public final class HttpPort implements AutoCloseable {
             return HttpServer.create(address, 0);
         }
         var secure = HttpsServer.create(address, 0);
-        secure.setHttpsConfigurator(new Asking(tls.context()));
+        secure.setHttpsConfigurator(new OptionalClientAuth(tls.context()));
         return secure;
     }
 
     /// Requests a client certificate without requiring one, because health checks are open to all.
-    private static final class Asking extends HttpsConfigurator {
+    private static final class OptionalClientAuth extends HttpsConfigurator {
 
-        Asking(SSLContext tls) {
+        OptionalClientAuth(SSLContext tls) {
             super(tls);
         }
 
@@ -103,7 +104,7 @@ public final class HttpPort implements AutoCloseable {
 
     /// Sets the limits of the JDK's server, which reads these properties once, when its first class
     /// loads.
-    private static void bound(int connections) {
+    private static void setLimits(int connections) {
         System.setProperty("jdk.httpserver.maxConnections", String.valueOf(connections));
         System.setProperty("sun.net.httpserver.maxIdleConnections", String.valueOf(connections));
         System.setProperty("sun.net.httpserver.maxReqTime", SECONDS_MAX);
@@ -128,7 +129,7 @@ public final class HttpPort implements AutoCloseable {
     private Answer answer(HttpExchange exchange) throws InterruptedException {
         var uri = exchange.getRequestURI();
         var path = uri.getPath();
-        if (!isLook(exchange.getRequestMethod())) {
+        if (!isReadMethod(exchange.getRequestMethod())) {
             return refusal(405, "only GET, HEAD and OPTIONS");
         }
         var privilege = Privilege.ofPage(path);
@@ -136,15 +137,14 @@ public final class HttpPort implements AutoCloseable {
             return refusal(404, "no such path: " + path);
         }
         boolean isRestricted = privilege != Privilege.ANYBODY;
-        var who = onlooker(exchange, isRestricted);
-        var objection = onlookers.objection(who);
-        if (objection != null && isRestricted) {
-            audit.refused(
-                    "http", "", who.address().getHostAddress(), path + ": " + objection.why());
-            if (objection.status() == 401) {
+        var who = caller(exchange, isRestricted);
+        var denial = access.denial(who);
+        if (denial != null && isRestricted) {
+            audit.refused("http", "", who.address().getHostAddress(), path + ": " + denial.why());
+            if (denial.status() == 401) {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"mainstay\"");
             }
-            return refusal(objection.status(), objection.why());
+            return refusal(denial.status(), denial.why());
         }
         return switch (path) {
             case "/metrics" -> new Answer(200, PROMETHEUS, metrics.scrape());
@@ -152,15 +152,15 @@ public final class HttpPort implements AutoCloseable {
             case "/cluster" -> new Answer(200, JSON, pages.cluster());
             case "/history" -> new Answer(200, JSON, pages.history());
             case "/config" -> new Answer(200, JSON, "{}");
-            default -> check(path, uri.getRawQuery(), objection == null);
+            default -> check(path, uri.getRawQuery(), denial == null);
         };
     }
 
     /// @param isPasswordRead false for health checks: a wrong password is answered with a delay,
     ///   and a load balancer would take all nodes for dead
-    private static HttpAccess.Onlooker onlooker(HttpExchange exchange, boolean isPasswordRead) {
+    private static HttpAccess.Caller caller(HttpExchange exchange, boolean isPasswordRead) {
         var headers = exchange.getRequestHeaders();
-        return new HttpAccess.Onlooker(
+        return new HttpAccess.Caller(
                 exchange.getRemoteAddress().getAddress(),
                 exchange instanceof HttpsExchange secure ? Tls.shown(secure.getSSLSession()) : null,
                 isPasswordRead ? headers.getFirst("Authorization") : null,
@@ -168,7 +168,7 @@ public final class HttpPort implements AutoCloseable {
     }
 
     /// @param isDetailed whether the caller may see the body of `/patroni`
-    private Answer check(String path, @Nullable String rawQuery, boolean isTelling) {
+    private Answer check(String path, @Nullable String rawQuery, boolean isDetailed) {
         var check = HealthCheck.find(path);
         var query = HealthQuery.parse(rawQuery);
         if (check.isEmpty()) {
@@ -178,14 +178,14 @@ public final class HttpPort implements AutoCloseable {
             return refusal(400, "lag must be a size such as 16MB");
         }
         var health = new Health(gateway);
-        boolean isYes = health.isYes(check.get(), query.get());
+        boolean passes = health.passes(check.get(), query.get());
         return new Answer(
-                isYes ? 200 : 503,
+                passes ? 200 : 503,
                 JSON,
-                isTelling ? pages.node(health) : StatusPages.brief(health));
+                isDetailed ? pages.node(health) : StatusPages.brief(health));
     }
 
-    private static boolean isLook(String method) {
+    private static boolean isReadMethod(String method) {
         return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
     }
 

@@ -108,7 +108,7 @@ final class StatusPages {
     /// Returns the body of `/cluster`. Polls all members, so it may block briefly.
     String cluster() throws InterruptedException {
         var members = new ArrayList<Map<String, Object>>();
-        for (var report : gateway.members().ask(ASK_MAX)) {
+        for (var report : gateway.members().collectReports(ASK_MAX)) {
             members.add(member(report));
         }
         return json(Map.of("scope", scope(), "members", members));

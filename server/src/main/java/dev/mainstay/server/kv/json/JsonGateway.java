@@ -225,7 +225,7 @@ public final class JsonGateway {
     /// Healthy is a node with space on its disk that could answer a strict read, or with
     /// `serializable` any read.
     private void health(String question, boolean isWritable, Probe probe) {
-        if (!isWritable || gateway.isDeviant()) {
+        if (!isWritable || gateway.isDiverged()) {
             probe.unhealthy(isWritable ? "ALARM CORRUPT" : "ALARM NOSPACE");
         } else if (question.contains("serializable=true")) {
             probe.healthy();

@@ -86,7 +86,7 @@ public final class GatewayStore implements ReplicatedStore {
     /// Returns whether a paused or delayed replay must resume. A full disk is one reason: the old
     /// view keeps the space of everything that has changed since.
     private boolean mustResumeReplay() {
-        return term() != 0 || gateway.isDiskFull() || gateway.isDeviant();
+        return term() != 0 || gateway.isDiskFull() || gateway.isDiverged();
     }
 
     @Override
@@ -214,7 +214,7 @@ public final class GatewayStore implements ReplicatedStore {
 
     @Override
     public ReadView open() {
-        if (gateway.isDeviant()) {
+        if (gateway.isDiverged()) {
             throw new SqlException(
                             SqlState.CANNOT_CONNECT_NOW, "the database system is in recovery mode")
                     .withDetail("This node did not hold what the others hold, and starts anew.");

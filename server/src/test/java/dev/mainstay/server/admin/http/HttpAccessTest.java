@@ -31,7 +31,7 @@ class HttpAccessTest {
         var security = new NodeConfig.Security(folder, folder, folder, true, true);
         var objection =
                 new HttpAccess(security, monitors, tls)
-                        .objection(new HttpAccess.Onlooker(FAR, shown, authorization, null));
+                        .denial(new HttpAccess.Caller(FAR, shown, authorization, null));
         return objection == null ? 200 : objection.status();
     }
 

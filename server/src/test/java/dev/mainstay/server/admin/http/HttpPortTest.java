@@ -100,7 +100,7 @@ class HttpPortTest {
 
     @Test
     void aMemberThatDeviates_getsNoClients_andLives() throws Exception {
-        gateway.setDeviant(true);
+        gateway.setDiverged(true);
         for (var role : List.of(Role.FOLLOWER, Role.LEADER)) {
             gateway.become(role, true, role == Role.LEADER ? SELF : OTHER, 9);
 
@@ -217,7 +217,7 @@ class HttpPortTest {
                         config,
                         gateway,
                         new Metrics(),
-                        new HttpPort.Guards((_, _, _) -> false, null));
+                        new HttpPort.Security((_, _, _) -> false, null));
         gateway.become(Role.LEADER, true, SELF, 9);
 
         for (var path : List.of("/metrics", "/patroni", "/cluster", "/history", "/config")) {

@@ -84,12 +84,12 @@ public final class StandingGateway implements Gateway, Members {
     }
 
     @Override
-    public boolean isDeviant() {
+    public boolean isDiverged() {
         return isDeviant;
     }
 
     @Override
-    public void setDeviant(boolean isDeviant) {
+    public void setDiverged(boolean isDeviant) {
         this.isDeviant = isDeviant;
     }
 
@@ -104,7 +104,7 @@ public final class StandingGateway implements Gateway, Members {
     }
 
     @Override
-    public List<MemberReport> ask(Duration timeout) {
+    public List<MemberReport> collectReports(Duration timeout) {
         var reports = new ArrayList<MemberReport>();
         for (var voter : voters) {
             boolean isSelf = voter.id().equals(standing.self());

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// The request that asks other members to prefetch the ranges that a command will scan, see
 /// [ReadAhead]. Every member applies the command, and a disk read there would delay all later
 /// commands. Any thread.
-final class ColdRanges {
+final class ReadAheadRpc {
 
     private static final MethodDescriptor<ForwardRequest, ForwardResponse> READ =
             MethodDescriptor.<ForwardRequest, ForwardResponse>newBuilder()
@@ -37,7 +37,7 @@ final class ColdRanges {
                             ProtoUtils.marshaller(ForwardResponse.getDefaultInstance()))
                     .build();
 
-    private ColdRanges() {}
+    private ReadAheadRpc() {}
 
     /// Runs `done` when all members have answered, or after `atMost`. A member that is down or runs
     /// an older build reads the ranges when it applies the command.

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /// Everything runs on the test's own thread.
-class ColdRangesTest {
+class ReadAheadRpcTest {
 
     private static final Command COMMAND = new Command.Compact(new TxnId(1, 2), 3, 4);
     private static final long GROUP = 7;
@@ -30,7 +30,7 @@ class ColdRangesTest {
         var name = InProcessServerBuilder.generateName();
         var builder = InProcessServerBuilder.forName(name).directExecutor();
         if (!isOld) {
-            builder.addService(ColdRanges.definition(GROUP, this::read));
+            builder.addService(ReadAheadRpc.definition(GROUP, this::read));
         }
         servers.add(builder.build().start());
         channels.add(InProcessChannelBuilder.forName(name).directExecutor().build());
@@ -53,7 +53,7 @@ class ColdRangesTest {
     void allOthersRead_beforeTheCommandIsProposed_butThoseThatDoNotKnowHow() throws IOException {
         var others = List.of(member(false), member(true), member(false));
 
-        ColdRanges.ask(others, GROUP, COMMAND, Duration.ofHours(1), () -> heard.add("propose"));
+        ReadAheadRpc.ask(others, GROUP, COMMAND, Duration.ofHours(1), () -> heard.add("propose"));
 
         assertThat(heard).containsExactly("read", "read", "propose");
     }
