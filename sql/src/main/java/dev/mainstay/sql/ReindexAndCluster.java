@@ -39,7 +39,7 @@ final class ReindexAndCluster {
     }
 
     boolean owns(int owner) {
-        return rights != null && rights.isMemberOf(owner);
+        return rights != null && rights.hasPrivilegesOf(owner);
     }
 
     /// Locks one table until the transaction ends. Several tables are only waited for in turn,

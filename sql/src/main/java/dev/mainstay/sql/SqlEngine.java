@@ -457,7 +457,7 @@ public final class SqlEngine implements Engine {
                     plan,
                     work.env().catalog(),
                     options,
-                    step -> StepMeasurements.of(execution.actual(step)),
+                    step -> StepMeasurements.of(execution.statistics(step)),
                     new Explain.Times(0, (System.nanoTime() - start) / MILLI));
         }
     }

@@ -19,10 +19,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a role may run a query: 42501 if not.
+/// Checks a role's privileges for a statement, and throws 42501 if one is missing. PostgreSQL's
+/// counterpart is `ExecCheckRTPerms`.
 public final class AccessControl {
 
-    /// Catalogs that not everybody may read.
+    /// The system catalogs that PUBLIC may not read.
     private static final Set<String> SECRET =
             Set.of(
                     "pg_authid",
@@ -44,12 +45,12 @@ public final class AccessControl {
         this.rights = new RolePrivileges(catalog, role);
     }
 
-    /// What a query reads and writes.
+    /// Returns the tables and columns that a query reads and writes.
     public static List<TableUse> accesses(Query query, CatalogView catalog) {
-        return TableUses.of(query, view -> isInvoked(view, catalog));
+        return TableUses.of(query, view -> isSecurityInvoker(view, catalog));
     }
 
-    private static boolean isInvoked(int view, CatalogView catalog) {
+    private static boolean isSecurityInvoker(int view, CatalogView catalog) {
         var relation = catalog.relation(view);
         return relation != null && relation.isOn("security_invoker");
     }
@@ -58,7 +59,7 @@ public final class AccessControl {
         if (accesses.isEmpty()) {
             return;
         }
-        var role = limited(catalog, user);
+        var role = unlessSuperuser(catalog, user);
         if (role == null) {
             return;
         }
@@ -81,26 +82,26 @@ public final class AccessControl {
         }
     }
 
-    /// The role, or null for a superuser. 42704 if it has been dropped: its sessions go on, without
-    /// any right.
-    private static @Nullable Role limited(CatalogView catalog, int user) {
+    /// Returns the role, or null for a superuser. Throws 42704 if the role has been dropped: its
+    /// sessions continue without any privilege.
+    private static @Nullable Role unlessSuperuser(CatalogView catalog, int user) {
         var role = catalog.role(user);
         if (role == null) {
-            throw gone(user);
+            throw droppedRole(user);
         }
         return role.isSuperuser() ? null : role;
     }
 
-    /// For a session whose role has been dropped.
-    public static SqlException gone(int role) {
+    /// Returns the error for a session whose role has been dropped.
+    public static SqlException droppedRole(int role) {
         return new SqlException(
                 SqlState.UNDEFINED_OBJECT, "invalid role OID: " + Integer.toUnsignedString(role));
     }
 
-    /// That the role has at least one of these privileges on the relation.
+    /// Checks that the role has at least one of these privileges on the relation.
     public static void checkAny(
             CatalogView catalog, int user, Relation relation, String privileges) {
-        var role = limited(catalog, user);
+        var role = unlessSuperuser(catalog, user);
         if (role == null) {
             return;
         }
@@ -113,7 +114,7 @@ public final class AccessControl {
         }
     }
 
-    /// That a role may give these columns of new rows.
+    /// Checks that the role may insert into these columns.
     public static void checkInsert(
             CatalogView catalog, int user, Relation table, List<Integer> columns) {
         var needed =
@@ -122,9 +123,9 @@ public final class AccessControl {
         check(catalog, user, List.of(needed));
     }
 
-    /// That a role may call a function.
+    /// Checks that the role may call a routine.
     public static void checkExecute(CatalogView catalog, int user, Routine routine) {
-        var role = limited(catalog, user);
+        var role = unlessSuperuser(catalog, user);
         if (role == null) {
             return;
         }
@@ -136,15 +137,15 @@ public final class AccessControl {
         }
     }
 
-    /// Whether a role may look up what is in a schema.
+    /// Returns whether the role has USAGE on a schema.
     public static boolean mayUse(CatalogView catalog, int user, Namespace schema) {
         var role = catalog.role(user);
-        return new RolePrivileges(catalog, role == null ? RolePrivileges.nobody(user) : role)
+        return new RolePrivileges(catalog, role == null ? RolePrivileges.unknownRole(user) : role)
                 .has(RolePrivileges.schema(schema), AclPrivilege.USAGE, false);
     }
 
-    /// That the session's user may name what lies in a schema. The search path holds only such, and
-    /// the session's own temporary one.
+    /// Checks that the current role may use a schema. Schemas on the search path pass, since it
+    /// holds only usable ones and the session's temporary schema.
     public static void checkSchema(Env env, CatalogView catalog, int namespace) {
         if (catalog.searchPath().contains(namespace)) {
             return;
@@ -155,14 +156,14 @@ public final class AccessControl {
         }
     }
 
-    /// Whether it is one of the computed relations that everybody may read.
+    /// Returns whether this is a system relation that every role may read.
     public static boolean isPublic(Relation relation) {
         return Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0
                 && relation.oid() != BuiltInObjects.ETCD_KEYS
                 && !SECRET.contains(relation.name());
     }
 
-    /// Whether an error may show the role these columns of a row; 0 stands for all.
+    /// Returns whether an error may show these columns of a row to the role; 0 stands for all.
     public static boolean mayRead(
             CatalogView catalog, int user, Relation table, List<Integer> columns) {
         var role = catalog.role(user);

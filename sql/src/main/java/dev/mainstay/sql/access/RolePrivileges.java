@@ -19,7 +19,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What one role may do, by itself, as everybody, and by the roles that it is a member of.
+/// The privileges of one role: its own, PUBLIC's, and those it inherits from other roles.
+/// PostgreSQL's counterpart is `aclmask`.
 public final class RolePrivileges {
 
     public static final Target DATABASE =
@@ -36,7 +37,7 @@ public final class RolePrivileges {
     private final CatalogView catalog;
     private final Role role;
 
-    /// Itself first.
+    /// The role itself, then the roles whose privileges it inherits.
     private final Set<Integer> roles = new LinkedHashSet<>();
 
     public RolePrivileges(CatalogView catalog, Role role) {
@@ -45,8 +46,8 @@ public final class RolePrivileges {
         addWithGroups(role.oid());
     }
 
-    /// For a number that no role has: it may do what PUBLIC may.
-    public static Role nobody(int oid) {
+    /// Returns a stand-in for an oid that no role has, with only PUBLIC's privileges.
+    public static Role unknownRole(int oid) {
         return new Role(oid, "", false, false, false, false, false, false, false, 0, null, null);
     }
 
@@ -65,7 +66,8 @@ public final class RolePrivileges {
         }
     }
 
-    /// Looked for once in each state of the catalog: rights are asked for with every statement.
+    /// Returns all memberships, cached for each catalog state because every statement checks
+    /// privileges.
     private List<RoleMembership> memberships() {
         var kept = catalog.derived().computeIfAbsent("memberships", _ -> Memberships.in(catalog));
         return ((Memberships) kept).all;
@@ -84,13 +86,14 @@ public final class RolePrivileges {
         }
     }
 
-    /// Whether it has all that the other role has.
-    public boolean isMemberOf(int other) {
+    /// Returns whether the role has all privileges of the other role.
+    public boolean hasPrivilegesOf(int other) {
         return role.isSuperuser() || roles.contains(other);
     }
 
-    /// Whether it may SET ROLE to the other one: for that nothing needs to be inherited.
-    public boolean mayBecome(int other) {
+    /// Returns whether the role may SET ROLE to the other one, which needs membership but not
+    /// INHERIT.
+    public boolean canSetRole(int other) {
         return role.isSuperuser() || leadsTo(role.oid(), other, new HashSet<>());
     }
 
@@ -106,29 +109,29 @@ public final class RolePrivileges {
         return false;
     }
 
-    /// Whether it may let others in.
+    /// Returns whether the role may grant membership in the other role.
     public boolean isAdminOf(int other) {
         if (role.isSuperuser()) {
             return true;
         }
         for (var m : memberships()) {
-            if (m.role() == other && m.isAdmin() && mayBecome(m.member())) {
+            if (m.role() == other && m.isAdmin() && canSetRole(m.member())) {
                 return true;
             }
         }
         return false;
     }
 
-    /// An object whose grants are asked; `kind` as [Privileges#all] has it.
+    /// An object or column whose privileges are checked.
     public record Target(int catalog, int object, int column, AclKind kind, int owner) {
 
-        /// The table of a column.
+        /// Returns the table of a column.
         public Target whole() {
             return new Target(catalog, object, 0, AclKind.RELATION, owner);
         }
     }
 
-    /// @param withOption whether it must be allowed to hand the privilege on
+    /// @param withOption whether the grant option is required
     public boolean has(Target target, AclPrivilege privilege, boolean withOption) {
         if (role.isSuperuser()) {
             return true;
@@ -150,8 +153,8 @@ public final class RolePrivileges {
         return false;
     }
 
-    /// By `pg_read_all_data` and `pg_write_all_data`. They do not open the keys of the etcd API,
-    /// which has permissions of its own.
+    /// Returns whether `pg_read_all_data` or `pg_write_all_data` gives the privilege. They do not
+    /// cover the keys of the etcd API, which has its own permissions.
     private boolean hasOnAll(Target target, AclPrivilege privilege) {
         return switch (target.kind) {
             case RELATION, COLUMN, SEQUENCE ->
@@ -166,12 +169,14 @@ public final class RolePrivileges {
         };
     }
 
-    /// In whose name privileges are granted or revoked, and those for which that is allowed.
+    /// The role in whose name privileges are granted or revoked, and the privileges that it may
+    /// grant.
     public record Grantor(int role, String privileges) {}
 
-    /// The owner if it may act for that one, else that of its roles which may hand on most.
+    /// Chooses the grantor: the owner, if this role has the owner's privileges; else the inherited
+    /// role with the most grant options.
     public Grantor grantor(Target target, String wanted) {
-        if (isMemberOf(target.owner)) {
+        if (hasPrivilegesOf(target.owner)) {
             return new Grantor(target.owner, wanted);
         }
         var grants = new CheckedList<>(grants(target));
@@ -192,7 +197,7 @@ public final class RolePrivileges {
         return best;
     }
 
-    /// Whether it has any privilege at all on the object, or on the table of a column.
+    /// Returns whether the role has any privilege on the object or, for a column, on its table.
     public boolean hasAny(Target target) {
         return Privileges.all(target.kind)
                 .chars()
@@ -205,13 +210,13 @@ public final class RolePrivileges {
                                                 false)));
     }
 
-    /// What is granted on the object.
+    /// Returns the object's ACL, or the defaults of its kind.
     public List<Grants.Grant> grants(Target target) {
         var grants = catalog.grants(target.catalog, target.object, target.column);
         return grants == null ? Privileges.defaults(target.kind, target.owner) : grants.list();
     }
 
-    /// The rights on a relation, or with `column` on a column of it; null if there is none.
+    /// Returns the target for a relation, or for one of its columns if `column` is not 0.
     public static Target table(Relation relation, int column) {
         AclKind kind =
                 column != 0

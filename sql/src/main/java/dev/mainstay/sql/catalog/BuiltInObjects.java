@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a new database has: schemas, roles and the rights on them. They are stored only once they
-/// are changed; a stored object takes the place of a built-in one with the same key.
+/// The objects of a new database: schemas, roles and their privileges. They are stored only once
+/// they are changed; a stored object replaces the built-in one with the same key.
 public final class BuiltInObjects {
 
     public static final int PG_CATALOG = 11;
@@ -17,7 +17,7 @@ public final class BuiltInObjects {
     public static final int PUBLIC = 2200;
     public static final int INFORMATION_SCHEMA = 13207;
 
-    /// Mainstay's own.
+    /// Mainstay's own schema `ha`.
     public static final int HA = 13_300;
 
     /// The table `ha.kv`.
@@ -31,7 +31,8 @@ public final class BuiltInObjects {
 
     public static final int DATABASE_OWNER = 6171;
 
-    /// The oids of catalogs, by which comments, grants and dependencies say what an object is.
+    /// The oids of system catalogs. Comments, grants and dependencies use them to name the kind of
+    /// an object.
     public static final int CLASS_RELATION = 1259;
 
     public static final int CLASS_TYPE = 1247;
@@ -52,7 +53,7 @@ public final class BuiltInObjects {
 
     private BuiltInObjects() {}
 
-    /// Whether a schema must stay as it is: all that are built in but `public`.
+    /// Returns whether a schema cannot be changed, which holds for all built-in ones but `public`.
     public static boolean isFixed(int namespace) {
         return namespace != PUBLIC && Integer.compareUnsigned(namespace, CatalogKeys.FIRST_OID) < 0;
     }
@@ -61,7 +62,7 @@ public final class BuiltInObjects {
         return OBJECTS;
     }
 
-    /// The rights on built-in schemas, as a new database has them.
+    /// Returns the initial privileges on the built-in schemas.
     public static List<Grants> privileges() {
         var found = new ArrayList<Grants>();
         for (var object : OBJECTS.values()) {

@@ -2,8 +2,8 @@ package dev.mainstay.sql.catalog;
 
 import java.io.Serial;
 
-/// What a DDL statement is about was changed by another transaction while this one waited for it:
-/// the statement must begin again, with a new view.
+/// Thrown when another transaction has changed an object that a DDL statement waited for. The
+/// statement must restart with a new snapshot.
 public final class CatalogChangedException extends RuntimeException {
 
     @Serial private static final long serialVersionUID = 1;

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// All objects of one state of the catalog, with the look-ups that statements need. Filled by its
-/// constructor, then only read, by any thread.
+/// All objects of one catalog state, indexed for the look-ups of statements. Read-only after
+/// construction, and thread-safe.
 final class CatalogContents {
 
-    /// What names a thing of a schema.
+    /// A schema-qualified name.
     record Name(int namespace, String name) {}
 
     final Map<Key, CatalogObject> objects;

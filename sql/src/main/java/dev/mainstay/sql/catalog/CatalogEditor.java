@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Changes the catalog for one DDL statement, as part of its transaction. [#view] shows each change
-/// at once; the session's later statements see them after `Transaction.nextCommand`.
+/// Changes the catalog for one DDL statement, within its transaction. [#view] shows each change at
+/// once; the session's later statements see the changes after `Transaction.nextCommand`.
 public final class CatalogEditor {
 
     private static final byte[] NOTHING = {};
@@ -29,7 +29,7 @@ public final class CatalogEditor {
     private List<Integer> searchPath;
     private int creation;
 
-    /// Null while there is a change that it does not have.
+    /// The cached result of [#view], or null after a change.
     private @Nullable CatalogSnapshot view;
 
     /// @param before the catalog as the statement found it, with its search path
@@ -48,7 +48,7 @@ public final class CatalogEditor {
         this.creation = before.creationNamespace();
     }
 
-    /// The catalog with all changes so far.
+    /// Returns the catalog with all changes so far.
     public CatalogSnapshot view() {
         var now = view;
         if (now == null) {
@@ -58,39 +58,40 @@ public final class CatalogEditor {
         return now;
     }
 
-    /// What is stored now, as [CatalogView#objects], without the work of a view.
+    /// Returns the current objects, like [CatalogView#objects], without building a view.
     public Collection<CatalogObject> objects() {
         return Collections.unmodifiableCollection(objects.values());
     }
 
-    /// As it is stored now; null for what is new.
+    /// Returns the current version of an object, or null if it is new.
     public @Nullable CatalogObject current(CatalogObject object) {
         return objects.get(object.key());
     }
 
-    /// Lets what follows look for names elsewhere.
+    /// Changes the search path for the rest of the statement.
     public void setSearchPath(List<Integer> path, int creationNamespace) {
         searchPath = List.copyOf(path);
         creation = creationNamespace;
         view = view().withSearchPath(searchPath, creation);
     }
 
-    /// An oid that nothing has.
+    /// Allocates an unused oid.
     public int newOid() {
         return (int) (CatalogKeys.FIRST_OID - 1 + database.take(CatalogKeys.OIDS.bytes(), 1));
     }
 
-    /// The catalog as the statement found it.
+    /// Returns the catalog as the statement found it.
     public CatalogSnapshot original() {
         return before;
     }
 
-    /// The newest catalog that this node has, without this transaction's changes.
+    /// Returns the newest catalog that this node has, without this transaction's changes.
     public CatalogSnapshot newestCommitted() {
         return session.newest(database, Recency.STRICT);
     }
 
-    /// The objects that others have made or changed between the snapshot and `newest`.
+    /// Returns the objects that other transactions have created or changed between the snapshot and
+    /// `newest`.
     public List<CatalogObject> changedIn(CatalogSnapshot newest) {
         var seen = session.committed(transaction);
         return seen.epoch() == newest.epoch()
@@ -100,8 +101,8 @@ public final class CatalogEditor {
                         .toList();
     }
 
-    /// Waits for those who hold a conflicting lock on an object; [CatalogChangedException] if
-    /// anybody else has changed the object since the snapshot.
+    /// Locks an object. Throws [CatalogChangedException] if another transaction has changed it
+    /// since the snapshot.
     public void lock(CatalogObject object, Strength strength) {
         lock(object.key(), strength);
     }
@@ -115,28 +116,29 @@ public final class CatalogEditor {
         var seen = transaction.getCommitted(key.bytes());
         boolean isUnchanged =
                 (seen == null ? newest == null : seen.isSame(newest)) && isAsInSnapshot(key);
-        if (!isUnchanged && !touchedHere(key)) {
+        if (!isUnchanged && !isDeletedHere(key)) {
             throw new CatalogChangedException();
         }
     }
 
-    /// False if the statement has read a newer version, which somebody may have changed back since.
+    /// Returns false if the statement has read a newer version than the snapshot's. That version
+    /// may have been changed back since.
     private boolean isAsInSnapshot(Key key) {
         return Objects.equals(before.byKey().get(key), before.ofSnapshot().byKey().get(key));
     }
 
-    /// Whether this transaction has deleted it.
-    private boolean touchedHere(Key key) {
+    /// Returns whether this transaction has deleted the object.
+    private boolean isDeletedHere(Key key) {
         return transaction.getNewest(key.bytes()) == null && session.hasTouched(transaction, key);
     }
 
     /// Stores an object, new or changed.
     public void put(CatalogObject object) {
         var key = object.key();
-        var value = StoredForm.encode(object, database::require);
+        var value = CatalogCodec.encode(object, database::require);
         lock(key, Strength.NO_KEY_UPDATE);
         var known = objects.put(key, object);
-        claim(known, object);
+        updateNames(known, object);
         write(key, value);
     }
 
@@ -144,8 +146,8 @@ public final class CatalogEditor {
         var key = object.key();
         lock(key, Strength.UPDATE);
         objects.remove(key);
-        claim(object, null);
-        write(key, BuiltInObjects.all().containsKey(key) ? StoredForm.absent() : null);
+        updateNames(object, null);
+        write(key, BuiltInObjects.all().containsKey(key) ? CatalogCodec.absent() : null);
     }
 
     private void write(Key key, byte @Nullable [] value) {
@@ -161,8 +163,8 @@ public final class CatalogEditor {
         view = null;
     }
 
-    /// Gives up the names that only `known` has and takes those that only `next` has.
-    private void claim(@Nullable CatalogObject known, @Nullable CatalogObject next) {
+    /// Releases the names that only `known` has, and reserves those that only `next` has.
+    private void updateNames(@Nullable CatalogObject known, @Nullable CatalogObject next) {
         var old = NameKeys.of(known);
         var fresh = NameKeys.of(next);
         for (var name : old) {
@@ -188,10 +190,10 @@ public final class CatalogEditor {
         return newest != null && newest.revision() != 0 && transaction.getCommitted(name) == null;
     }
 
-    /// Waits for others that are about to make something of this name; true if one has made it.
-    /// After that the name is this transaction's until it ends.
+    /// Returns whether a name is in use, after waiting for transactions that are creating it. A
+    /// free name stays reserved until this transaction ends.
     ///
-    /// @param kind r relations and indexes, t types, n schemas, u roles
+    /// @param kind the object's `CatalogPrefix`; indexes share the names of relations
     public boolean isTaken(byte kind, int namespace, String name) {
         var key = CatalogKeys.name(kind, namespace, name).bytes();
         transaction.lock(key, Strength.UPDATE, Wait.BLOCK);

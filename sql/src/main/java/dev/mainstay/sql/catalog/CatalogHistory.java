@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 
-/// The catalog as earlier revisions saw it, with the search path of a new session. Keeps the last
-/// few that were asked for. Any thread.
+/// Loads the catalog of an earlier revision, with the search path of a new session, and caches the
+/// last few. Thread-safe.
 public final class CatalogHistory {
 
     private static final int KEPT = 8;
@@ -26,12 +26,12 @@ public final class CatalogHistory {
     /// Guarded by itself.
     private final Deque<Loaded> kept = new ArrayDeque<>();
 
-    /// @param present is taken if it is that of the revision
+    /// @param present the current catalog, which is used if it has not changed since `revision`
     public CatalogView at(ReadView view, long revision, CatalogView present) {
         var changed = view.get(CatalogKeys.EPOCH, revision);
         long epoch = changed == null ? 0 : changed.modRevision();
         if (present.epoch() == epoch) {
-            return plain(present);
+            return withDefaultSearchPath(present);
         }
         synchronized (kept) {
             for (var known : kept) {
@@ -52,10 +52,10 @@ public final class CatalogHistory {
         return loaded.catalog;
     }
 
-    /// The same with the search path of a new session.
-    public static CatalogView plain(CatalogView catalog) {
+    /// Returns the catalog with the search path of a new session.
+    public static CatalogView withDefaultSearchPath(CatalogView catalog) {
         return ((CatalogSnapshot) catalog)
-                .withSearchPath(CatalogSnapshot.FIRST_PATH, BuiltInObjects.PUBLIC);
+                .withSearchPath(CatalogSnapshot.DEFAULT_SEARCH_PATH, BuiltInObjects.PUBLIC);
     }
 
     private static Loaded load(ReadView view, long revision, long epoch) {
@@ -66,7 +66,7 @@ public final class CatalogHistory {
                 revision,
                 false,
                 (key, version) -> {
-                    var object = StoredForm.decode(key.bytes(), version.value(), 0);
+                    var object = CatalogCodec.decode(key.bytes(), version.value(), 0);
                     if (object == null) {
                         objects.remove(key);
                     } else {

@@ -12,17 +12,18 @@ import java.nio.charset.StandardCharsets;
 /// Part of the disk format.
 public final class CatalogKeys {
 
-    /// Written by each change of the catalog, so that one look says whether a snapshot is current.
+    /// Every change of the catalog writes this key, so that one read tells whether a snapshot is
+    /// current.
     public static final Key EPOCH = Keyspace.CATALOG_EPOCH;
 
     /// The counter of oids; counts from [#FIRST_OID].
     public static final Key OIDS = Key.copyOf(Keyspace.CATALOG, CatalogPrefix.OID_COUNTER);
 
-    /// What the last NOTIFY sent. Nobody reads it there: every node finds each of its versions
-    /// among the committed changes.
+    /// The key that NOTIFY writes. It is never read directly: every node finds each of its versions
+    /// in the feed of committed changes.
     public static final Key MESSAGES = Key.copyOf(Keyspace.CATALOG, CatalogPrefix.NOTIFICATIONS);
 
-    /// Smaller ones belong to built-in objects.
+    /// Smaller oids belong to built-in objects.
     public static final int FIRST_OID = Oids.FIRST_OF_USERS;
 
     static final Key OBJECTS = Key.copyOf(Keyspace.CATALOG, CatalogPrefix.FIRST_OBJECT);
@@ -39,12 +40,12 @@ public final class CatalogKeys {
         return Key.wrap(key.toByteArray());
     }
 
-    /// A relation's descriptor, for transactions that rely on it.
+    /// Returns the key of a relation's descriptor.
     public static Key relation(int oid) {
         return object(CatalogPrefix.RELATION, oid);
     }
 
-    /// Whose descriptor lies under this key; 0 if none does.
+    /// Returns the oid of the relation whose descriptor has this key, or 0.
     public static int relation(Key key) {
         var bytes = key.bytes();
         return bytes.length == 6
@@ -54,7 +55,8 @@ public final class CatalogKeys {
                 : 0;
     }
 
-    /// Exists as long as something has this name, so that two transactions can't both give it.
+    /// Returns the key that exists while an object has this name, so that two transactions cannot
+    /// both take the name.
     ///
     /// @param kind the object's [CatalogPrefix]; indexes share the names of relations
     static Key name(byte kind, int namespace, String name) {

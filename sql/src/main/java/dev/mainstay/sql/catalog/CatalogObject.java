@@ -2,7 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.statemachine.mvcc.Key;
 
-/// One thing that the catalog stores: a key and a value of the store. Immutable.
+/// An object that the catalog stores as one key and value. Immutable.
 public sealed interface CatalogObject
         permits CatalogView.Namespace,
                 CatalogView.Role,
@@ -17,6 +17,6 @@ public sealed interface CatalogObject
                 TableStatistics,
                 UserType {
 
-    /// Never changes while the object lives.
+    /// Returns the object's key, which never changes.
     Key key();
 }

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog at one moment, in memory. Its contents are shared by all sessions; a session's own
-/// copy knows its search path. Immutable.
+/// An immutable catalog state in memory, in the role of PostgreSQL's relcache and syscache. All
+/// sessions share the contents; each session's instance adds its search path.
 public final class CatalogSnapshot implements CatalogView {
 
-    /// How each session calls the schema of its own temporary objects.
+    /// The alias of a session's own temporary schema.
     private static final String OWN_TEMPORARY = "pg_temp";
 
-    /// That of a new session.
-    static final List<Integer> FIRST_PATH =
+    /// The search path of a new session.
+    static final List<Integer> DEFAULT_SEARCH_PATH =
             List.of(BuiltInObjects.PG_CATALOG, BuiltInObjects.PUBLIC);
 
     private final CatalogContents contents;
@@ -44,23 +44,31 @@ public final class CatalogSnapshot implements CatalogView {
         this.creationNamespace = creationNamespace;
     }
 
-    /// A new database's catalog, with these objects more.
+    /// Returns a new database's catalog plus these objects.
     public static CatalogSnapshot of(Collection<? extends CatalogObject> objects, long epoch) {
         var all = new HashMap<Key, CatalogObject>(BuiltInObjects.all());
         objects.forEach(object -> all.put(object.key(), object));
         return of(all, epoch);
     }
 
-    /// @param objects by their keys, with what is left of the built-in ones
+    /// @param objects all objects by key, the remaining built-in ones included
     static CatalogSnapshot of(Map<Key, CatalogObject> objects, long epoch) {
         return new CatalogSnapshot(
-                new CatalogContents(objects), epoch, FIRST_PATH, BuiltInObjects.PUBLIC, null);
+                new CatalogContents(objects),
+                epoch,
+                DEFAULT_SEARCH_PATH,
+                BuiltInObjects.PUBLIC,
+                null);
     }
 
-    /// A catalog that is newer than its transaction's snapshot, whose catalog is `older`.
+    /// Returns a catalog that is newer than its transaction's snapshot, whose catalog is `older`.
     static CatalogSnapshot of(Map<Key, CatalogObject> objects, long epoch, CatalogSnapshot older) {
         return new CatalogSnapshot(
-                new CatalogContents(objects), epoch, FIRST_PATH, BuiltInObjects.PUBLIC, older);
+                new CatalogContents(objects),
+                epoch,
+                DEFAULT_SEARCH_PATH,
+                BuiltInObjects.PUBLIC,
+                older);
     }
 
     @Override
@@ -68,12 +76,12 @@ public final class CatalogSnapshot implements CatalogView {
         return older == null ? this : older.withSearchPath(searchPath, creationNamespace);
     }
 
-    /// The same catalog seen through another path; see [CatalogView#searchPath].
+    /// Returns the same catalog with another [CatalogView#searchPath].
     public CatalogSnapshot withSearchPath(List<Integer> path, int creation) {
         return new CatalogSnapshot(contents, epoch, List.copyOf(path), creation, older);
     }
 
-    /// What ALTER SYSTEM has set.
+    /// Returns the settings of ALTER SYSTEM.
     public Map<String, String> system() {
         return byKey().get(RoleSettings.SYSTEM_KEY) instanceof RoleSettings settings
                 ? settings.values()
@@ -160,7 +168,7 @@ public final class CatalogSnapshot implements CatalogView {
         return name.equals(OWN_TEMPORARY) ? temporary() : contents.namespaceNames.get(name);
     }
 
-    /// The schema of the session's own temporary objects, which is always in its path.
+    /// Returns the session's temporary schema, which is always in its search path, or null.
     private @Nullable Namespace temporary() {
         for (int oid : searchPath) {
             var namespace = contents.namespaces.get(oid);

@@ -10,26 +10,29 @@ import java.util.Optional;
 /// anew only when a transaction sees another epoch. Any thread.
 public final class CatalogStore {
 
-    /// Empty where the row says that a built-in object was dropped.
+    /// A decoded object; empty for the tombstone of a built-in object.
     private record Stored(long revision, Optional<CatalogObject> object) {}
 
-    /// What was read for a snapshot: the next one decodes only what has another revision.
+    /// A snapshot with the rows it was read from. The next load decodes only rows with another
+    /// revision.
     private record Loaded(
             long epoch,
             Map<Key, Stored> stored,
             CatalogSnapshot snapshot,
             Map<String, String> system) {}
 
-    /// Volatile: replaced by whoever sees a newer one; none is better than another for its epoch.
+    /// Any session that sees a newer epoch replaces it. Races are harmless, since snapshots of one
+    /// epoch are equal.
     private volatile Loaded newest =
             new Loaded(0, Map.of(), CatalogSnapshot.of(BuiltInObjects.all(), 0), Map.of());
 
-    /// The last one that was not the newest, for queries that are paused or delayed. Volatile too.
+    /// The last loaded snapshot that was not the newest, for reads that are paused or delayed. Any
+    /// session replaces it.
     private volatile Loaded older = newest;
 
     private final String member;
 
-    /// Of a node that nothing is set for alone.
+    /// Creates the store of a node without a member name, to which no per-node setting applies.
     public CatalogStore() {
         this("");
     }
@@ -38,7 +41,7 @@ public final class CatalogStore {
         this.member = member;
     }
 
-    /// What was committed before the transaction's view.
+    /// Returns the catalog that was committed as of the transaction's snapshot.
     CatalogSnapshot committed(Transaction transaction) {
         var row = transaction.getCommitted(CatalogKeys.EPOCH.bytes());
         long epoch = row == null ? 0 : row.revision();
@@ -59,8 +62,8 @@ public final class CatalogStore {
         return loaded.snapshot;
     }
 
-    /// What ALTER SYSTEM and `ha.alter_node()` have set for this node, as far as its sessions have
-    /// seen.
+    /// Returns what ALTER SYSTEM and `ha.alter_node()` have set for this node, as of the newest
+    /// catalog that a session has loaded.
     public Map<String, String> system() {
         return newest.system;
     }
@@ -86,7 +89,7 @@ public final class CatalogStore {
                 var key = Key.copyOf(rows.key());
                 var row = known.get(key);
                 if (row == null || row.revision != rows.revision()) {
-                    var object = StoredForm.decode(rows.key(), rows.value(), rows.valueOffset());
+                    var object = CatalogCodec.decode(rows.key(), rows.value(), rows.valueOffset());
                     row = new Stored(rows.revision(), Optional.ofNullable(object));
                 }
                 stored.put(key, row);
@@ -101,7 +104,7 @@ public final class CatalogStore {
         return new Loaded(epoch, stored, snapshot, own(snapshot.system()));
     }
 
-    /// Whether an extension is installed, as far as this node has read.
+    /// Returns whether an extension is installed in the newest loaded catalog.
     public boolean hasExtension(int oid) {
         return newest.snapshot.extension(oid) != null;
     }

@@ -10,25 +10,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog as one statement sees it: what was committed before its read view, and what its own
-/// transaction changed. Look-ups take folded names and answer null for what does not exist.
+/// The catalog as one statement sees it: what was committed before its snapshot, plus its own
+/// transaction's changes. Look-ups take case-folded names, and return null for what does not exist.
 public interface CatalogView {
 
     @Nullable Relation relation(int oid);
 
     @Nullable Relation relation(int namespace, String name);
 
-    /// All relations, system ones included.
+    /// Returns all relations, system ones included.
     Collection<Relation> relations();
 
-    /// The table that has this index, or null.
+    /// Returns the table of an index, or null.
     @Nullable Relation tableOfIndex(int index);
 
-    /// The table that has an index of this name in this schema, or null: indexes share the tables'
-    /// names.
+    /// Returns the table of the index with this name, or null. Indexes and tables share one
+    /// namespace.
     @Nullable Relation tableOfIndex(int namespace, String index);
 
-    /// Foreign keys that refer to a table: the tables that have them.
+    /// Returns the tables with a foreign key that refers to `table`.
     List<Relation> referencing(int table);
 
     @Nullable PgType type(int oid);
@@ -37,7 +37,7 @@ public interface CatalogView {
 
     Collection<PgType> types();
 
-    /// The relation whose rows have this type or the base type of this domain, or null.
+    /// Returns the relation whose row type is this type, or this domain's base type; else null.
     default @Nullable Relation relationOfType(int oid) {
         var type = type(oid);
         if (type != null && type.kind() == TypeKind.DOMAIN) {
@@ -46,18 +46,18 @@ public interface CatalogView {
         return type == null ? null : relation(type.relation());
     }
 
-    /// An enum type or a domain that a user made, with its checks and its default.
+    /// Returns a user-defined enum type or domain.
     @Nullable UserType userType(int oid);
 
-    /// A function or procedure that a user made.
+    /// Returns a user-defined function or procedure.
     @Nullable Routine routine(int oid);
 
-    /// Those of this name, in all schemas.
+    /// Returns the routines of this name in all schemas.
     List<Routine> routines(String name);
 
     Collection<Routine> routines();
 
-    /// The labels of an enum type in their order.
+    /// Returns the labels of an enum type in their order.
     List<EnumValue> labels(int enumType);
 
     @Nullable Namespace namespace(String name);
@@ -72,34 +72,37 @@ public interface CatalogView {
 
     Collection<Role> roles();
 
-    /// The text of COMMENT ON; `column` 0 is the object itself. `catalog` is the oid of the catalog
-    /// that lists the object, as 1259 for relations.
+    /// Returns the text of COMMENT ON. `catalog` is the oid of the system catalog that lists the
+    /// object, such as 1259 for relations, and `column` 0 is the object itself.
     @Nullable String comment(int catalog, int object, int column);
 
-    /// Who may do what with an object; null means the defaults of its kind. `column` 0 is the
+    /// Returns an object's ACL, or null if it has the defaults of its kind. `column` 0 is the
     /// object itself.
     @Nullable Grants grants(int catalog, int object, int column);
 
-    /// What ANALYZE found out about a table, or null.
+    /// Returns a table's statistics from ANALYZE, or null.
     @Nullable TableStatistics statistics(int relation);
 
-    /// Null unless it is installed.
+    /// Returns an installed extension, or null.
     @Nullable Extension extension(int oid);
 
-    /// Everything that is stored, without what is built in.
+    /// Returns all [CatalogObject]s. The built-in relations, types and functions are not among
+    /// them.
     Collection<CatalogObject> objects();
 
-    /// Schemas in which unqualified names are searched, `pg_catalog` included, in order.
+    /// Returns the schemas in which unqualified names are searched, in order, `pg_catalog`
+    /// included.
     List<Integer> searchPath();
 
-    /// Where unqualified names are created, or 0 if there is none.
+    /// Returns the schema in which unqualified names are created, or 0 if there is none.
     int creationNamespace();
 
-    /// What others have computed from this state of the catalog, by names that they choose. Any
-    /// thread.
+    /// Returns a thread-safe cache for values that callers derive from this catalog state, under
+    /// names of their choice.
     Map<String, Object> derived();
 
-    /// Changes whenever anything here does: plans made for another one are checked again.
+    /// Returns a number that changes with every change of the catalog. A plan from another epoch
+    /// must be validated again.
     long epoch();
 
     record Namespace(int oid, String name, int owner) implements CatalogObject {
@@ -110,7 +113,7 @@ public interface CatalogView {
     }
 
     /// @param password as stored: `SCRAM-SHA-256$…` or `md5…`
-    /// @param validUntil of the password, as timestamptz
+    /// @param validUntil when the password expires, as timestamptz
     record Role(
             int oid,
             String name,
@@ -131,7 +134,7 @@ public interface CatalogView {
         }
     }
 
-    /// The catalog as of the transaction's snapshot, which the tables of `pg_catalog` show.
+    /// Returns the catalog as of the transaction's snapshot, which the tables of `pg_catalog` show.
     default CatalogView ofSnapshot() {
         return this;
     }

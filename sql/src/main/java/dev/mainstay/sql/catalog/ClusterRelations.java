@@ -16,7 +16,7 @@ final class ClusterRelations {
 
     private ClusterRelations() {}
 
-    private record Shown(String name, int type) {}
+    private record ColumnSpec(String name, int type) {}
 
     /// @param catalog the relations of `pg_catalog`
     static List<Relation> all(List<Relation> catalog) {
@@ -27,9 +27,9 @@ final class ClusterRelations {
                         9,
                         "sync_check",
                         text("name"),
-                        new Shown("priority", Oids.INT4),
-                        new Shown("is_member", Oids.BOOL),
-                        new Shown("is_reachable", Oids.BOOL)));
+                        new ColumnSpec("priority", Oids.INT4),
+                        new ColumnSpec("is_member", Oids.BOOL),
+                        new ColumnSpec("is_reachable", Oids.BOOL)));
         all.addAll(intake());
         var statements = statements();
         all.add(statements);
@@ -39,18 +39,18 @@ final class ClusterRelations {
         return all;
     }
 
-    /// A view of one node, for all members.
+    /// Defines a relation that shows a per-node view for all members.
     private static Relation ofMembers(
             int number, String name, String view, List<Relation> catalog) {
-        var shown = new ArrayList<Shown>();
-        shown.add(text("member"));
+        var specs = new ArrayList<ColumnSpec>();
+        specs.add(text("member"));
         for (var relation : catalog) {
             if (relation.name().equals(view)) {
                 relation.columns()
-                        .forEach(column -> shown.add(new Shown(column.name(), column.type())));
+                        .forEach(column -> specs.add(new ColumnSpec(column.name(), column.type())));
             }
         }
-        return relation(number, name, shown.toArray(Shown[]::new));
+        return relation(number, name, specs.toArray(ColumnSpec[]::new));
     }
 
     private static List<Relation> present() {
@@ -61,57 +61,57 @@ final class ClusterRelations {
                         text("name"),
                         text("role"),
                         text("state"),
-                        new Shown("term", Oids.INT8),
-                        new Shown("applied_lsn", Oids.PG_LSN),
-                        new Shown("lag_entries", Oids.INT8),
-                        new Shown("lag_bytes", Oids.INT8),
+                        new ColumnSpec("term", Oids.INT8),
+                        new ColumnSpec("applied_lsn", Oids.PG_LSN),
+                        new ColumnSpec("lag_entries", Oids.INT8),
+                        new ColumnSpec("lag_bytes", Oids.INT8),
                         text("version"),
                         text("sql_address"),
                         text("grpc_address"),
                         text("raft_address"),
                         text("http_address"),
-                        new Shown("staleness_ms", Oids.INT8)),
+                        new ColumnSpec("staleness_ms", Oids.INT8)),
                 relation(1, "topology", text("name"), text("upstream"), text("role")),
                 relation(
                         2,
                         "health",
                         text("status"),
-                        new Shown("members", Oids.INT4),
-                        new Shown("reachable", Oids.INT4),
-                        new Shown("majority", Oids.INT4),
-                        new Shown("failures_survived", Oids.INT4),
+                        new ColumnSpec("members", Oids.INT4),
+                        new ColumnSpec("reachable", Oids.INT4),
+                        new ColumnSpec("majority", Oids.INT4),
+                        new ColumnSpec("failures_survived", Oids.INT4),
                         text("leader"),
                         text("detail")));
     }
 
-    /// With the columns of PostgreSQL's, but for those about its compiler.
+    /// Defines `pg_stat_statements` with PostgreSQL's columns, except those about JIT.
     private static Relation statements() {
-        var shown = new ArrayList<Shown>();
-        add(shown, Oids.OID, "userid dbid");
-        add(shown, Oids.BOOL, "toplevel");
-        add(shown, Oids.INT8, "queryid");
-        add(shown, Oids.TEXT, "query");
-        add(shown, Oids.INT8, "plans");
-        add(shown, Oids.FLOAT8, "total_plan_time min_plan_time max_plan_time mean_plan_time");
-        add(shown, Oids.FLOAT8, "stddev_plan_time");
-        add(shown, Oids.INT8, "calls");
-        add(shown, Oids.FLOAT8, "total_exec_time min_exec_time max_exec_time mean_exec_time");
-        add(shown, Oids.FLOAT8, "stddev_exec_time");
-        add(shown, Oids.INT8, "rows");
-        add(shown, Oids.INT8, "shared_blks_hit shared_blks_read shared_blks_dirtied");
-        add(shown, Oids.INT8, "shared_blks_written local_blks_hit local_blks_read");
-        add(shown, Oids.INT8, "local_blks_dirtied local_blks_written");
-        add(shown, Oids.INT8, "temp_blks_read temp_blks_written");
-        add(shown, Oids.FLOAT8, "blk_read_time blk_write_time");
-        add(shown, Oids.FLOAT8, "temp_blk_read_time temp_blk_write_time");
-        add(shown, Oids.INT8, "wal_records wal_fpi");
-        add(shown, Oids.NUMERIC, "wal_bytes");
-        return relation(12, "pg_stat_statements", shown.toArray(Shown[]::new));
+        var specs = new ArrayList<ColumnSpec>();
+        add(specs, Oids.OID, "userid dbid");
+        add(specs, Oids.BOOL, "toplevel");
+        add(specs, Oids.INT8, "queryid");
+        add(specs, Oids.TEXT, "query");
+        add(specs, Oids.INT8, "plans");
+        add(specs, Oids.FLOAT8, "total_plan_time min_plan_time max_plan_time mean_plan_time");
+        add(specs, Oids.FLOAT8, "stddev_plan_time");
+        add(specs, Oids.INT8, "calls");
+        add(specs, Oids.FLOAT8, "total_exec_time min_exec_time max_exec_time mean_exec_time");
+        add(specs, Oids.FLOAT8, "stddev_exec_time");
+        add(specs, Oids.INT8, "rows");
+        add(specs, Oids.INT8, "shared_blks_hit shared_blks_read shared_blks_dirtied");
+        add(specs, Oids.INT8, "shared_blks_written local_blks_hit local_blks_read");
+        add(specs, Oids.INT8, "local_blks_dirtied local_blks_written");
+        add(specs, Oids.INT8, "temp_blks_read temp_blks_written");
+        add(specs, Oids.FLOAT8, "blk_read_time blk_write_time");
+        add(specs, Oids.FLOAT8, "temp_blk_read_time temp_blk_write_time");
+        add(specs, Oids.INT8, "wal_records wal_fpi");
+        add(specs, Oids.NUMERIC, "wal_bytes");
+        return relation(12, "pg_stat_statements", specs.toArray(ColumnSpec[]::new));
     }
 
-    private static void add(List<Shown> shown, int type, String names) {
+    private static void add(List<ColumnSpec> specs, int type, String names) {
         for (var name : names.split(" ", -1)) {
-            shown.add(new Shown(name, type));
+            specs.add(new ColumnSpec(name, type));
         }
     }
 
@@ -122,23 +122,23 @@ final class ClusterRelations {
                         "upgrade_status",
                         text("name"),
                         text("version"),
-                        new Shown("newest_format", Oids.INT4),
-                        new Shown("cluster_format", Oids.INT4)),
+                        new ColumnSpec("newest_format", Oids.INT4),
+                        new ColumnSpec("cluster_format", Oids.INT4)),
                 relation(
                         11,
                         "apply_stats",
                         text("name"),
-                        new Shown("entries", Oids.INT8),
-                        new Shown("revision", Oids.INT8),
-                        new Shown("bytes", Oids.INT8),
-                        new Shown("entries_waiting", Oids.INT8),
-                        moment("last_commit")),
+                        new ColumnSpec("entries", Oids.INT8),
+                        new ColumnSpec("revision", Oids.INT8),
+                        new ColumnSpec("bytes", Oids.INT8),
+                        new ColumnSpec("entries_waiting", Oids.INT8),
+                        timestamp("last_commit")),
                 relation(
                         14,
                         "replication_bandwidth",
                         text("name"),
-                        new Shown("bytes_per_second", Oids.INT8),
-                        new Shown("peak_bytes_per_second", Oids.INT8)));
+                        new ColumnSpec("bytes_per_second", Oids.INT8),
+                        new ColumnSpec("peak_bytes_per_second", Oids.INT8)));
     }
 
     private static List<Relation> past() {
@@ -146,58 +146,58 @@ final class ClusterRelations {
                 relation(
                         3,
                         "events",
-                        moment("at"),
+                        timestamp("at"),
                         text("event"),
                         text("member"),
-                        new Shown("term", Oids.INT8),
+                        new ColumnSpec("term", Oids.INT8),
                         text("detail")),
                 relation(
                         4,
                         "failover_history",
-                        new Shown("term", Oids.INT8),
+                        new ColumnSpec("term", Oids.INT8),
                         text("leader"),
                         text("previous"),
                         text("reason"),
-                        moment("started"),
-                        moment("detected"),
-                        moment("elected"),
-                        moment("first_commit"),
-                        new Shown("unavailable", Oids.INTERVAL),
-                        new Shown("lost_off_commits", Oids.INT8)),
+                        timestamp("started"),
+                        timestamp("detected"),
+                        timestamp("elected"),
+                        timestamp("first_commit"),
+                        new ColumnSpec("unavailable", Oids.INTERVAL),
+                        new ColumnSpec("lost_off_commits", Oids.INT8)),
                 relation(
                         5,
                         "commit_latency",
                         text("step"),
-                        new Shown("count", Oids.INT8),
-                        new Shown("mean", Oids.INTERVAL),
-                        new Shown("p99", Oids.INTERVAL),
-                        new Shown("max", Oids.INTERVAL)),
+                        new ColumnSpec("count", Oids.INT8),
+                        new ColumnSpec("mean", Oids.INTERVAL),
+                        new ColumnSpec("p99", Oids.INTERVAL),
+                        new ColumnSpec("max", Oids.INTERVAL)),
                 relation(
                         6,
                         "lost_commits",
-                        moment("noticed"),
+                        timestamp("noticed"),
                         text("member"),
-                        new Shown("term", Oids.INT8),
-                        new Shown("xid", Oids.XID8),
+                        new ColumnSpec("term", Oids.INT8),
+                        new ColumnSpec("xid", Oids.XID8),
                         text("database"),
                         text("user_name"),
-                        new Shown("pid", Oids.INT4),
-                        moment("committed"),
+                        new ColumnSpec("pid", Oids.INT4),
+                        timestamp("committed"),
                         text("outcome"),
-                        new Shown("changes", Oids.TEXT_ARRAY)));
+                        new ColumnSpec("changes", Oids.TEXT_ARRAY)));
     }
 
-    private static Shown moment(String name) {
-        return new Shown(name, Oids.TIMESTAMPTZ);
+    private static ColumnSpec timestamp(String name) {
+        return new ColumnSpec(name, Oids.TIMESTAMPTZ);
     }
 
-    private static Shown text(String name) {
-        return new Shown(name, Oids.TEXT);
+    private static ColumnSpec text(String name) {
+        return new ColumnSpec(name, Oids.TEXT);
     }
 
-    private static Relation relation(int number, String name, Shown... shown) {
+    private static Relation relation(int number, String name, ColumnSpec... specs) {
         var columns = new ArrayList<Column>();
-        for (var column : shown) {
+        for (var column : specs) {
             columns.add(
                     new Column(
                             columns.size() + 1,

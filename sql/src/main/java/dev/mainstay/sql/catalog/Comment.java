@@ -16,7 +16,8 @@ public record Comment(int catalog, int object, int column, String text) implemen
                 CatalogPrefix.COMMENT, catalog, toStored(catalog, object), column);
     }
 
-    /// The object's number in stored keys and values. Only an extension's differs from its oid.
+    /// Returns the object's number in stored keys and values. Only an extension's differs from its
+    /// oid.
     static int toStored(int catalog, int object) {
         return catalog == BuiltInObjects.CLASS_EXTENSION ? Extension.toStored(object) : object;
     }

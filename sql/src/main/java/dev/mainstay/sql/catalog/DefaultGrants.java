@@ -5,7 +5,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 
-/// ALTER DEFAULT PRIVILEGES: what objects that `role` makes are granted from the start.
+/// ALTER DEFAULT PRIVILEGES: the initial grants on objects that `role` creates.
 ///
 /// @param namespace 0 for all schemas
 public record DefaultGrants(int role, int namespace, AclKind kind, List<Grants.Grant> list)

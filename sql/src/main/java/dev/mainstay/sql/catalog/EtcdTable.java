@@ -21,7 +21,7 @@ final class EtcdTable {
     private static final int TEXT_OPERATORS = 3126;
     private static final int DEFAULT_COLLATION = 100;
 
-    /// In place of a storage number: the rows are not those of a table.
+    /// The storage number that marks the table of etcd's keys.
     private static final int STORAGE = -1;
 
     private EtcdTable() {}
@@ -32,7 +32,7 @@ final class EtcdTable {
         columns.add(column(2, "value", Oids.BYTEA, null));
         int number = 3;
         for (var name : List.of("lease", "version", "create_revision", "mod_revision")) {
-            // Nobody can set them: the store does.
+            // These columns are generated, so that statements cannot set them.
             columns.add(column(number++, name, Oids.INT8, "NULL::bigint"));
         }
         var part = new Part(1, null, Oids.TEXT, false, false, TEXT_OPERATORS, DEFAULT_COLLATION, 0);

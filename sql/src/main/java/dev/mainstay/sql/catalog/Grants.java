@@ -4,15 +4,15 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 
-/// Who may do what with an object, or with a column of it: what PostgreSQL calls its ACL. An object
-/// without one has the defaults of its kind.
+/// The ACL of an object or of one of its columns. An object without one has the defaults of its
+/// kind.
 public record Grants(int catalog, int object, int column, List<Grant> list)
         implements CatalogObject {
 
-    /// Privileges by PostgreSQL's letters, as `arw`.
+    /// One ACL item, with privileges in PostgreSQL's letters, such as `arw`.
     ///
     /// @param grantee a role, or 0 for PUBLIC
-    /// @param options those of `privileges` that the grantee may hand on
+    /// @param options the privileges that are held WITH GRANT OPTION
     public record Grant(int grantee, int grantor, String privileges, String options) {}
 
     @Override

@@ -39,7 +39,7 @@ public final class KeyVersions {
                                 .anyMatch(label -> !label.fraction().isEmpty()));
     }
 
-    /// Whether a column of version 0 has values of this enum in its keys.
+    /// Returns whether an index column with key version 0 contains values of this enum.
     public static boolean hasOldKeysOf(Index index, int enumType, CatalogView catalog) {
         return index.parts().stream()
                 .anyMatch(part ->
@@ -65,7 +65,8 @@ public final class KeyVersions {
                 : type.isArray() && contains(type.element(), test, catalog);
     }
 
-    /// Whether version 0 may have given an equal value another key, or another value the same key.
+    /// Returns whether version 0 may have encoded an equal value differently, or a different value
+    /// equally.
     public static boolean isAmbiguous(@Nullable Object value) {
         return switch (value) {
             case String text -> ENDS_WITH_LINE_BREAK.matcher(text).find();

@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The names that an object occupies, as keys that only one transaction can make.
+/// Computes the keys that reserve an object's names: see [CatalogKeys#name].
 final class NameKeys {
 
     private NameKeys() {}

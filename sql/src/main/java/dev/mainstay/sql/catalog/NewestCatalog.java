@@ -8,10 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The newest catalog for a transaction whose rows are those of an older snapshot. Functions,
-/// types, views, roles and privileges are the newest, as in PostgreSQL. The descriptor of a table
-/// that has changed is adjusted, so that it tells the truth about the snapshot's rows. Such a
-/// descriptor serves reads only: writes and DDL find its newer revision and fail with 40001.
+/// Builds the newest catalog for a transaction that reads rows from an older snapshot. Functions,
+/// types, views, roles and privileges are the newest, as in PostgreSQL. The descriptor of a changed
+/// table is adjusted to describe the snapshot's rows. Such a descriptor serves reads only: writes
+/// and DDL find its newer revision and fail with 40001.
 final class NewestCatalog {
 
     /// No table has this storage number. The snapshot may hold a part of the rows under a newer
@@ -56,7 +56,8 @@ final class NewestCatalog {
         return with(table, old, old.storage(), old.columns(), indexes);
     }
 
-    /// The stored SQL of other indexes may name what has been renamed since.
+    /// Returns whether an index has no stored SQL, which might name objects that have been renamed
+    /// since.
     private static boolean isPlain(Index index) {
         return index.predicate() == null
                 && index.parts().stream().allMatch(part -> part.expression() == null);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// grants (`aclitem`).
 public final class Privileges {
 
-    /// In the order in which they are shown.
+    /// All privilege letters, in display order.
     public static final String ORDER = "arwdDxtXUCTcsA";
 
     private Privileges() {}
@@ -31,7 +31,7 @@ public final class Privileges {
         };
     }
 
-    /// What PUBLIC has where nothing was granted or revoked.
+    /// Returns the default privileges of PUBLIC.
     private static String ofPublic(AclKind kind) {
         return switch (kind) {
             case DATABASE -> "Tc";
@@ -41,7 +41,7 @@ public final class Privileges {
         };
     }
 
-    /// The rights on an object that has no grants of its own.
+    /// Returns the ACL of an object that has none stored, like PostgreSQL's `acldefault`.
     public static List<Grant> defaults(AclKind kind, int owner) {
         var grants = new ArrayList<Grant>(2);
         var everybody = ofPublic(kind);
@@ -54,7 +54,7 @@ public final class Privileges {
         return List.copyOf(grants);
     }
 
-    /// Letters in the order in which they are shown, each once.
+    /// Returns the letters in display order, without duplicates.
     public static String sorted(String letters) {
         var sorted = new StringBuilder();
         for (int i = 0; i < ORDER.length(); i++) {
@@ -65,7 +65,7 @@ public final class Privileges {
         return sorted.toString();
     }
 
-    /// Those of the letters that are among the others.
+    /// Returns the letters that are also in `others`.
     public static String common(String letters, String others) {
         return without(letters, without(letters, others));
     }
@@ -80,7 +80,7 @@ public final class Privileges {
         return left.toString();
     }
 
-    /// As an `aclitem` shows it: `bob=ar*w/postgres`.
+    /// Formats a grant as an `aclitem`: `bob=ar*w/postgres`.
     public static String text(Grant grant, CatalogView catalog) {
         var text = new StringBuilder();
         if (grant.grantee() != 0) {
@@ -106,7 +106,7 @@ public final class Privileges {
         return isPlain ? role.name() : '"' + role.name().replace("\"", "\"\"") + '"';
     }
 
-    /// The texts of an object's grants, or null where it has none of its own.
+    /// Formats an object's grants, or returns null if it has no ACL stored.
     public static @Nullable List<String> texts(@Nullable Grants grants, CatalogView catalog) {
         return grants == null
                 ? null

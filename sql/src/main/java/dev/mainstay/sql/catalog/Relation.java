@@ -14,22 +14,23 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Anything of `pg_class` but indexes: r table, v view, m materialized view, S sequence, c
-/// composite type. System relations are among them: those with a `definition` are views like any
-/// other, the rest are computed.
+/// The descriptor of a table, view, materialized view, sequence or composite type: a row of
+/// `pg_class` with its columns, indexes, constraints and triggers. System relations have one too;
+/// those with a `definition` are ordinary views, and the rest are computed.
 ///
-/// @param columns by attribute number, from 1, dropped ones included
-/// @param indexes of a table; the primary key's first
-/// @param storage the number under which rows are stored; changes with TRUNCATE and rewrites
+/// @param columns in attribute order, dropped ones included
+/// @param indexes a table's indexes, the primary key's first
+/// @param storage the number under which rows are stored, like `relfilenode`; TRUNCATE and rewrites
+///   change it
 /// @param definition a view's query as SQL, else null
-/// @param references see there; also to columns of the relation itself
-/// @param version goes up with each change of the descriptor; transactions rely on it
-/// @param rowType the composite type of its rows, `rowArrayType` that of arrays of them; 0 if none
-/// @param session the session that a temporary relation belongs to, else 0
-/// @param triggers by name
-/// @param isUnlogged shown to users, and without effect: its rows are as safe as others
-/// @param isPopulated false for a materialized view WITH NO DATA, which can't be read
-/// @param options of WITH (…), as text
+/// @param rowType the composite type of its rows, and `rowArrayType` its array type; 0 if none
+/// @param session the session that owns a temporary relation, else 0
+/// @param isUnlogged only shown to users: the rows are as durable as others
+/// @param isPopulated false for a materialized view WITH NO DATA, which cannot be read
+/// @param options those of WITH (…), as text
+/// @param version grows with each change of the descriptor
+/// @param references the objects that its SQL texts name, its own columns included
+/// @param triggers sorted by name
 public record Relation(
         int oid,
         int namespace,
@@ -53,7 +54,7 @@ public record Relation(
         List<Trigger> triggers)
         implements CatalogObject {
 
-    /// One without triggers.
+    /// Creates a relation without triggers.
     public Relation(
             int oid,
             int namespace,
@@ -97,17 +98,15 @@ public record Relation(
                 List.of());
     }
 
-    /// A trigger of the table.
+    /// A trigger of the relation.
     ///
-    /// @param isBefore else it fires when the statement has written all rows
-    /// @param isForEachRow else once a statement
-    /// @param columns of UPDATE OF; empty for all
-    /// @param condition of WHEN as SQL over `old` and `new`, or null
-    /// @param enabled O usually, R where `session_replication_role` is replica, A always, D never
-    /// @param isConstraint whether it can be deferred, as `isDeferrable` and `isDeferred` say
-    /// @param oldTable under which name its function finds all rows that the statement changed, as
-    ///   they were, or null; `newTable` likewise as they are
-    /// @param isInstead of a view: its function does what the statement wants of a row
+    /// @param isBefore false for AFTER triggers, which fire when the statement has written all rows
+    /// @param isForEachRow false for statement triggers
+    /// @param columns those of UPDATE OF; empty for all
+    /// @param condition the WHEN clause as SQL over `old` and `new`, or null
+    /// @param isConstraint whether it is a constraint trigger, which can be deferred
+    /// @param oldTable the name of the OLD transition table, or null; likewise `newTable`
+    /// @param isInstead whether it is a view's INSTEAD OF trigger
     public record Trigger(
             int oid,
             String name,
@@ -128,18 +127,18 @@ public record Relation(
 
         public static final int SUPPRESS_REDUNDANT_UPDATES = 1291;
 
-        /// Whether it comes before a row is written, and may change it.
-        public boolean isEarly() {
+        /// Returns whether the trigger fires before a row is written, and may change the row.
+        public boolean firesBeforeWrite() {
             return isBefore || isInstead;
         }
 
-        /// Whether its function is `suppress_redundant_updates_trigger`, the only one of
-        /// PostgreSQL's own that there is.
-        public boolean isForChanges() {
+        /// Returns whether the function is `suppress_redundant_updates_trigger`, the only built-in
+        /// trigger function.
+        public boolean suppressesRedundantUpdates() {
             return function == SUPPRESS_REDUNDANT_UPDATES;
         }
 
-        public boolean hasTables() {
+        public boolean hasTransitionTables() {
             return oldTable != null || newTable != null;
         }
 
@@ -149,23 +148,24 @@ public record Relation(
         }
     }
 
-    /// An object that SQL texts of this relation name, and that therefore can't just be dropped.
+    /// A dependency: an object that one of the relation's SQL texts names, and that therefore
+    /// cannot be dropped without CASCADE.
     ///
-    /// @param dependent which text: 0 the definition, a column's number its default, an index's or
-    ///   a constraint's oid their expressions
+    /// @param dependent which text: 0 for the definition, a column's number for its default, or the
+    ///   oid of an index or constraint for its expressions
     /// @param catalog as for [CatalogView#comment]
     /// @param column 0 for the whole object
     public record Reference(int dependent, int catalog, int object, int column) {}
 
-    /// A column. `defaultText` is SQL; with `generated` it is the expression of GENERATED ALWAYS
-    /// AS.
+    /// A column; a row of `pg_attribute`.
     ///
-    /// @param identity a always, d by default, else 0
-    /// @param missing what rows that are older than the column have: text form, null for NULL
-    /// @param number from 1
-    /// @param dimensions of an array type as it was written; nothing depends on it
-    /// @param settings of SET STATISTICS, STORAGE, COMPRESSION (by these names in lower case) and
-    ///   SET (…); no answer depends on them
+    /// @param number the attribute number, from 1
+    /// @param defaultText the default as SQL; with `isGenerated`, the expression of GENERATED
+    ///   ALWAYS AS
+    /// @param missing the value in rows that are older than the column, as text; null for NULL
+    /// @param dimensions the declared dimensions of an array type; only shown
+    /// @param settings those of SET STATISTICS, STORAGE, COMPRESSION (by these names in lower case)
+    ///   and SET (…); only shown
     public record Column(
             int number,
             String name,
@@ -199,15 +199,15 @@ public record Relation(
         }
     }
 
-    /// An index. The primary index of a table (`isPrimary`) holds the rows themselves; a table
-    /// without a primary key has none, and its rows lie under a hidden row number.
+    /// An index. The primary index of a table holds the rows themselves. A table without a primary
+    /// key stores its rows under a hidden row number.
     ///
     /// @param storage the number under which entries are stored
-    /// @param predicate of a partial index, as SQL
-    /// @param isReady writers maintain it; `isValid` readers may use it
-    /// @param isDeferrable rows may share a key until it is checked, so that each has an entry of
-    ///   its own; a primary one holds no rows then. False for deferrable keys of old tables, which
-    ///   are checked at once
+    /// @param predicate the condition of a partial index, as SQL
+    /// @param isReady whether writers maintain it; with `isValid`, readers may use it
+    /// @param isDeferrable whether rows may share a key until it is checked. Each row then has its
+    ///   own entry, and a primary index holds no rows. False for the deferrable keys of old tables,
+    ///   which are checked at once
     public record Index(
             int oid,
             String name,
@@ -224,7 +224,7 @@ public record Relation(
             Map<String, String> options,
             boolean isDeferrable) {
 
-        /// The same index under a storage number, marked so that no query uses it.
+        /// Returns the same index under a storage number, marked invalid so that no query uses it.
         Index unusable(int number) {
             return new Index(
                     oid,
@@ -243,20 +243,20 @@ public record Relation(
                     isDeferrable);
         }
 
-        /// Whether the table's rows themselves lie under its keys.
+        /// Returns whether the table's rows are stored under this index's keys.
         public boolean holdsRows() {
             return isPrimary && !isDeferrable;
         }
 
-        /// Whether no two rows have the same key, whenever one looks.
+        /// Returns whether keys are unique at all times, even within a statement.
         public boolean isAlwaysUnique() {
             return isUnique && !isDeferrable;
         }
     }
 
-    /// A column of an index: `column` is its number, or 0 for `expression`, SQL.
+    /// A key column of an index: an attribute number in `column`, or 0 and SQL in `expression`.
     ///
-    /// @param keyVersion how the values are written in keys; it stays as long as the entries do
+    /// @param keyVersion the version of the key encoding; it changes only when the index is rebuilt
     public record Part(
             int column,
             @Nullable String expression,
@@ -280,11 +280,12 @@ public record Relation(
         }
     }
 
-    /// A constraint: p primary key, u unique, c check, f foreign key.
+    /// A table constraint; a row of `pg_constraint`.
     ///
-    /// @param index that enforces it, or of a foreign key: the referenced table's unique index
-    /// @param expression of a check, as SQL
-    /// @param foreign of a foreign key, else null
+    /// @param index the index that enforces it; for a foreign key, the referenced table's unique
+    ///   index
+    /// @param expression the condition of a CHECK, as SQL
+    /// @param foreign the details of a foreign key, else null
     public record Constraint(
             int oid,
             String name,
@@ -292,15 +293,14 @@ public record Relation(
             List<Integer> columns,
             int index,
             @Nullable String expression,
-            @Nullable Foreign foreign,
+            @Nullable ForeignKey foreign,
             boolean isDeferrable,
             boolean isDeferred,
             boolean isValidated,
             boolean isNoInherit) {}
 
-    /// What a foreign key refers to. Actions: a none, r restrict, c cascade, n set null, d set
-    /// default; `match` s simple, f full.
-    public record Foreign(
+    /// The table and columns that a foreign key refers to, and its actions.
+    public record ForeignKey(
             int table,
             List<Integer> columns,
             ForeignKeyAction onUpdate,
@@ -308,10 +308,10 @@ public record Relation(
             ForeignKeyMatch match,
             List<Integer> setColumns) {}
 
-    /// A sequence's definition; its values are kept apart.
+    /// A sequence's definition; its current value is stored separately.
     ///
-    /// @param first what it gives first under its present storage number; RESTART changes both
-    /// @param ownerTable the table whose column owns it, with `ownerColumn`, or 0
+    /// @param ownerTable with `ownerColumn`, the column that owns the sequence, or 0
+    /// @param first the first value under the current storage number; RESTART changes both
     public record Sequence(
             int type,
             long start,
@@ -325,7 +325,7 @@ public record Relation(
             boolean isIdentity,
             long first) {}
 
-    /// The column of this number; also a dropped one.
+    /// Returns the column with this attribute number, even if it is dropped.
     public Column column(int number) {
         return columns.get(number - 1);
     }
@@ -361,7 +361,7 @@ public record Relation(
         return !indexes.isEmpty() && indexes.getFirst().isPrimary() ? indexes.getFirst() : null;
     }
 
-    /// The index under whose keys the rows lie, or null.
+    /// Returns the index under whose keys the rows are stored, or null.
     public @Nullable Index rowIndex() {
         var primary = primary();
         return primary != null && primary.holdsRows() ? primary : null;
@@ -372,7 +372,7 @@ public record Relation(
         return CatalogKeys.object(CatalogPrefix.RELATION, oid);
     }
 
-    /// Whether an option such as `security_barrier` is set, in any of the ways to write true.
+    /// Returns whether a boolean option such as `security_barrier` is true, in any spelling.
     public boolean isOn(String option) {
         var value = options.getOrDefault(option, "").toLowerCase(Locale.ROOT);
         return value.startsWith("t")

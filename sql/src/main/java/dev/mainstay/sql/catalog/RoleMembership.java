@@ -3,7 +3,7 @@ package dev.mainstay.sql.catalog;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 
-/// `member` has the rights of `role`, and with `isAdmin` may pass it on.
+/// Makes `member` a member of `role`, WITH ADMIN OPTION if `isAdmin`.
 public record RoleMembership(int role, int member, int grantor, boolean isAdmin)
         implements CatalogObject {
 

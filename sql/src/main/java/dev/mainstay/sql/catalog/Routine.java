@@ -11,16 +11,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A function (`kind` f) or procedure (p) that a user made.
+/// A user-defined function or procedure; a row of `pg_proc`.
 ///
-/// @param returnType of one row, where it returns a set
-/// @param volatility i immutable, s stable, v volatile
-/// @param parallel u unsafe, r restricted, s safe; no answer depends on it
-/// @param cost as it was written; the same holds for `rows`
-/// @param settings that hold while it runs
-/// @param source what stands between the quotes, or the body as SQL if `isStandard`
+/// @param returnType the type of one row if it returns a set
+/// @param parallel only shown
+/// @param cost as it was written, and likewise `rows`
+/// @param settings the SET clauses, which apply while it runs
+/// @param source the quoted body, or the body as SQL if `isStandard`
 /// @param isStandard whether it has a body of the SQL standard: RETURN or BEGIN ATOMIC
-/// @param references objects that a standard body, defaults and types name
+/// @param references the objects that a standard body, defaults and types name
 public record Routine(
         int oid,
         int namespace,
@@ -44,10 +43,9 @@ public record Routine(
         List<Relation.Reference> references)
         implements CatalogObject {
 
-    /// A parameter or, with mode t, a column of RETURNS TABLE.
+    /// A parameter, or a column of RETURNS TABLE.
     ///
     /// @param name empty if it has none
-    /// @param mode i in, o out, b both, v variadic, t table
     /// @param defaultText SQL, or null
     public record Parameter(
             String name, ParameterMode mode, int type, @Nullable String defaultText) {
@@ -59,7 +57,7 @@ public record Routine(
         }
     }
 
-    /// What callers give, and what tells it from others of its name.
+    /// Returns the types of the input parameters, which distinguish overloads.
     public List<Integer> inputTypes() {
         var types = new ArrayList<Integer>(parameters.size());
         for (var parameter : parameters) {
@@ -70,7 +68,7 @@ public record Routine(
         return types;
     }
 
-    /// The name with the types, under which there is one in its schema.
+    /// Returns the name with the input types, which is unique in its schema.
     String signature() {
         var text = new StringBuilder(name).append('(');
         for (int type : inputTypes()) {

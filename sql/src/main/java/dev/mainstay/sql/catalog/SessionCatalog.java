@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog as one session sees it: what is committed, and what its own transaction has changed.
+/// The catalog as one session sees it: the committed state plus its own transaction's changes.
 /// Belongs to the session's thread.
 ///
-/// A changing transaction writes a number into the epoch key that no other change has. So a look at
-/// that key tells whether the snapshot made last still holds, also after a rollback to a savepoint.
+/// Each change writes a unique number into the epoch key. One read of that key therefore tells
+/// whether the last snapshot is still valid, even after a rollback to a savepoint.
 public final class SessionCatalog {
 
     private static final AtomicLong CHANGES = new AtomicLong();
@@ -27,18 +27,18 @@ public final class SessionCatalog {
     private int temporaryNamespace;
     private @Nullable Transaction owner;
 
-    /// Keys that [#owner] has written at some time, perhaps taken back since.
+    /// The keys that [#owner] has written, including writes that were rolled back since.
     private final Set<Key> touched = new HashSet<>();
 
     private @Nullable Own own;
 
-    /// Temporary tables that a commit drops (true) or empties.
-    private final Map<Integer, Boolean> endings = new TreeMap<>();
+    /// Temporary tables that a commit drops (true) or truncates (false).
+    private final Map<Integer, Boolean> onCommitActions = new TreeMap<>();
 
-    /// Changes up to `change`, over what was committed at `base`.
+    /// A snapshot with the own changes up to `change`, over the committed epoch `base`.
     private record Own(long change, long base, CatalogSnapshot snapshot) {}
 
-    /// The last answer of [#current], with the epochs of the catalogs that it was made of.
+    /// The last result of [#current], with the epochs of the catalogs it was built from.
     private record Merged(long seen, long newest, CatalogSnapshot snapshot) {}
 
     private @Nullable Merged merged;
@@ -47,7 +47,7 @@ public final class SessionCatalog {
         this.store = store;
     }
 
-    /// The catalog for the statement that the transaction has begun. Its search path is that of a
+    /// Returns the catalog for the transaction's current statement. Its search path is that of a
     /// new session; see [CatalogSnapshot#withSearchPath].
     public CatalogSnapshot snapshot(Transaction transaction) {
         var committed = store.committed(transaction);
@@ -67,8 +67,8 @@ public final class SessionCatalog {
         return known.snapshot;
     }
 
-    /// As [#snapshot], but with REPEATABLE READ and SERIALIZABLE the newest catalog that this node
-    /// has: see [NewestCatalog].
+    /// Like [#snapshot], but under REPEATABLE READ and SERIALIZABLE returns the newest catalog that
+    /// this node has: see [NewestCatalog].
     public CatalogSnapshot current(Transaction transaction, Database database) {
         var seen = snapshot(transaction);
         if (transaction.isolation() == Transaction.Isolation.READ_COMMITTED) {
@@ -103,7 +103,7 @@ public final class SessionCatalog {
         return known.snapshot;
     }
 
-    /// The newest catalog that this node has, without any transaction's own changes.
+    /// Returns the newest committed catalog that this node has.
     CatalogSnapshot newest(Database database, Recency recency) {
         var reader = database.begin(Transaction.Isolation.READ_COMMITTED, true, 0);
         try {
@@ -122,7 +122,7 @@ public final class SessionCatalog {
             var object =
                     row == null
                             ? BuiltInObjects.all().get(key)
-                            : StoredForm.decode(key.bytes(), row.value(), row.offset());
+                            : CatalogCodec.decode(key.bytes(), row.value(), row.offset());
             if (object == null) {
                 objects.remove(key);
             } else {
@@ -133,7 +133,7 @@ public final class SessionCatalog {
         return CatalogSnapshot.of(objects, -CHANGES.incrementAndGet());
     }
 
-    /// What was committed before the transaction's view, without its own changes.
+    /// Returns the catalog of the transaction's snapshot, without its own changes.
     CatalogSnapshot committed(Transaction transaction) {
         return store.committed(transaction);
     }
@@ -142,8 +142,8 @@ public final class SessionCatalog {
         return transaction.equals(owner) && touched.contains(key);
     }
 
-    /// The schema of this session's temporary objects, 0 if it never made one. It may be gone
-    /// again: look whether the catalog has it.
+    /// Returns the oid of this session's temporary schema, or 0 if it never created one. The schema
+    /// may have been dropped since.
     public int temporaryNamespace() {
         return temporaryNamespace;
     }
@@ -152,12 +152,13 @@ public final class SessionCatalog {
         temporaryNamespace = oid;
     }
 
-    /// Temporary tables that a commit drops (true) or empties, by oid. Some may not exist any more.
-    public Map<Integer, Boolean> endings() {
-        return endings;
+    /// Returns the temporary tables that a commit drops (true) or truncates (false), by oid. Some
+    /// may no longer exist.
+    public Map<Integer, Boolean> onCommitActions() {
+        return onCommitActions;
     }
 
-    /// Called by [CatalogEditor] for each key that it writes; answers the number of the change.
+    /// Records a key that [CatalogEditor] writes, and returns the change's unique number.
     long touch(Transaction transaction, Key key) {
         if (!transaction.equals(owner)) {
             owner = transaction;

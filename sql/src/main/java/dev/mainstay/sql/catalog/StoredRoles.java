@@ -6,15 +6,15 @@ import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The roles in one view of the store, for those who ask without a transaction.
+/// Reads the roles from a view of the store, for callers without a transaction.
 public final class StoredRoles {
 
-    /// Before a record's value comes its revision.
+    /// A stored record begins with its revision, and its value follows.
     private static final int VALUE_AT = Long.BYTES;
 
     private StoredRoles() {}
 
-    /// Another number after each change of the catalog; cheap.
+    /// Returns a number that changes with every change of the catalog. It is cheap.
     public static long epoch(ReadView view) {
         var version = view.get(CatalogKeys.EPOCH);
         return version == null ? 0 : version.modRevision();
@@ -31,7 +31,7 @@ public final class StoredRoles {
         var to = CatalogKeys.object((byte) (CatalogPrefix.ROLE + 1)).bytes();
         try (var rows = view.records(from, to, false)) {
             while (rows.next()) {
-                if (StoredForm.decode(rows.key(), rows.value(), VALUE_AT) instanceof Role role) {
+                if (CatalogCodec.decode(rows.key(), rows.value(), VALUE_AT) instanceof Role role) {
                     roles.put(role.oid(), role);
                 }
             }

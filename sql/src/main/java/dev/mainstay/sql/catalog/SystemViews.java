@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/// The system views that are views here too: SQL over the computed relations, one resource a
-/// schema.
+/// Loads the definitions of system views: SQL over the computed relations, one resource file for
+/// each schema.
 final class SystemViews {
 
     private static final String BEGIN = "CREATE VIEW ";
@@ -16,7 +16,7 @@ final class SystemViews {
 
     private SystemViews() {}
 
-    /// Their definitions by name.
+    /// Returns a schema's view definitions by name.
     static Map<String, String> of(String schema) {
         var resource = schema + ".sql";
         var stream =

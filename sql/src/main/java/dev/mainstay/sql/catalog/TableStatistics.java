@@ -4,18 +4,17 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 
-/// What ANALYZE found out about the contents of a table. Values are kept as text.
+/// The statistics that ANALYZE computed for a table. Values are stored as text.
 ///
 /// @param analyzed when, in microseconds since 2000-01-01 UTC
 public record TableStatistics(int relation, long rows, long analyzed, List<Column> columns)
         implements CatalogObject {
 
-    /// As `pg_statistic` has it.
+    /// The statistics of a column, as in `pg_statistic`.
     ///
-    /// @param attribute the column's number
-    /// @param distinct the number of values; negative: divided by the number of rows
+    /// @param distinct the number of distinct values; if negative, as a fraction of the rows
     /// @param common the most common values, with their `frequencies` among all rows
-    /// @param histogram bounds of ranges with equally many of the other values
+    /// @param histogram bounds that divide the other values into equally large buckets
     public record Column(
             int attribute,
             double nullFraction,

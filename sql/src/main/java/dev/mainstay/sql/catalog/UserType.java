@@ -7,13 +7,13 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An enum type (`kind` e) or a domain (d). Composite types are [Relation]s.
+/// An enum type or a domain. Composite types are [Relation]s.
 ///
-/// @param array the type of arrays of it
-/// @param labels of an enum, in their order
-/// @param base of a domain, with `baseTypmod` and the rest; 0 for an enum
+/// @param array the oid of its array type
+/// @param labels an enum's labels, in their order
+/// @param base a domain's base type, to which the following fields belong; 0 for an enum
 /// @param defaultText SQL
-/// @param references what the default (dependent 0) and the checks of a domain name; empty if an
+/// @param references the objects that a domain's default (dependent 0) and checks name; empty if an
 ///   older build has stored the domain
 public record UserType(
         int oid,

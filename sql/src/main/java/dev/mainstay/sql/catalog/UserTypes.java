@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The types of one state of the catalog: PostgreSQL's own, what users made, the row type of each
-/// relation, and the arrays of all these. Made when they are first asked for. Any thread.
+/// The types of one catalog state: built-in types, user-defined types, the row type of each
+/// relation, and their array types. Each is built on first use. Thread-safe.
 final class UserTypes {
 
     private static final int NAME_MAX = 63;
 
     private static final Map<Name, PgType> BUILT_IN = builtIn();
 
-    /// How a type is to be made; `isArray` of the arrays of it.
+    /// The object from which a type is built; with `isArray`, its array type.
     private record Source(Name name, CatalogObject object, boolean isArray) {}
 
     private final Map<Integer, Source> sources = new HashMap<>();
@@ -42,7 +42,7 @@ final class UserTypes {
                 add(relation.rowType(), new Name(relation.namespace(), relation.name()), object);
             }
         }
-        // Arrays give way to types that have a name of their own.
+        // Array types are named last, so that they yield to explicitly named types.
         for (var object : objects) {
             if (object instanceof UserType type) {
                 addArray(type.array(), new Name(type.namespace(), type.name()), object);

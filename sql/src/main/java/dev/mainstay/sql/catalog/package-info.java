@@ -1,8 +1,19 @@
-/// Schemas, tables, indexes and all else that DDL makes, as immutable descriptors; stored as keys
-/// of the same store as the rows, and so versioned and transactional like them. Also `pg_catalog`
-/// and `information_schema`, computed from the descriptors.
+/// The catalog: immutable descriptors of all that DDL creates. They are stored as keys in the same
+/// store as the rows, and so are versioned and transactional like them. Views, defaults, checks and
+/// index expressions are kept as SQL text with qualified names. `sql.system` shows the descriptors
+/// as `pg_catalog`.
 ///
-/// Views, defaults, checks and index expressions are kept as SQL text with qualified names.
+/// Start at [CatalogView] for reading, [CatalogEditor] for writing, and [Relation].
+///
+/// - Descriptors: [CatalogObject], [Relation], [Routine], [UserType], [Extension], [Comment],
+///   [TableStatistics], [ObjectAddress].
+/// - Roles and privileges: [Grants], [DefaultGrants], [RoleMembership], [RoleSettings],
+///   [Privileges], [StoredRoles].
+/// - Snapshots: [CatalogStore], [SessionCatalog], [CatalogSnapshot], [CatalogContents],
+///   [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException].
+/// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
+///   [FieldWriter], [FieldReader], [KeyVersions].
+/// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].
 @NullMarked
 package dev.mainstay.sql.catalog;
 

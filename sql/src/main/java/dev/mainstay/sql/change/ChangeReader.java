@@ -73,7 +73,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     }
 
     private TablesByStorage forms() {
-        return TablesByStorage.of(CatalogHistory.plain(present), tables.layouts);
+        return TablesByStorage.of(CatalogHistory.withDefaultSearchPath(present), tables.layouts);
     }
 
     private CatalogView catalogAtBegin(ReadView view) {

@@ -2,7 +2,7 @@ package dev.mainstay.sql.ddl;
 
 import dev.mainstay.sql.ast.TableElement.Attributes;
 import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.Foreign;
+import dev.mainstay.sql.catalog.Relation.ForeignKey;
 import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ final class ConstraintDraft {
     List<Integer> columns = List.of();
     int index;
     @Nullable String expression;
-    @Nullable Foreign foreign;
+    @Nullable ForeignKey foreign;
     boolean isDeferrable;
     boolean isDeferred;
     boolean isValidated = true;

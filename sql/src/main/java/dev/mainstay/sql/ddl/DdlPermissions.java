@@ -44,7 +44,7 @@ final class DdlPermissions {
 
     /// Whether it may do all that the other role may.
     boolean isMemberOf(int role) {
-        return user.isSuperuser() || user.oid() == role || rights(user).isMemberOf(role);
+        return user.isSuperuser() || user.oid() == role || rights(user).hasPrivilegesOf(role);
     }
 
     RolePrivileges rights() {
@@ -189,7 +189,7 @@ final class DdlPermissions {
     }
 
     void checkMember(int role) {
-        if (!rights(user).mayBecome(role)) {
+        if (!rights(user).canSetRole(role)) {
             throw denied("must be member of role \"" + role(ddl, role).name() + "\"");
         }
     }

@@ -150,7 +150,7 @@ final class DdlStatement {
     int owner() {
         int role = backend().currentRole();
         if (view().role(role) == null) {
-            throw AccessControl.gone(role);
+            throw AccessControl.droppedRole(role);
         }
         return role;
     }

@@ -4,7 +4,6 @@ import dev.mainstay.sql.ast.TableElement.Constraint;
 import dev.mainstay.sql.ast.TableElement.ForeignKey;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Column;
-import dev.mainstay.sql.catalog.Relation.Foreign;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.error.SqlException;
@@ -81,7 +80,7 @@ final class ForeignKeyDdl {
         draft.columns = children.stream().map(Column::number).toList();
         draft.index = index;
         draft.foreign =
-                new Foreign(
+                new Relation.ForeignKey(
                         parent.oid(),
                         parents.stream().map(Column::number).toList(),
                         key.updAction(),

@@ -22,7 +22,7 @@ final class OnCommitActions {
 
     OnCommitActions(DdlStatement ddl) {
         this.ddl = ddl;
-        this.endings = ddl.context.catalog().endings();
+        this.endings = ddl.context.catalog().onCommitActions();
     }
 
     void remember(RelationDraft table, OnCommitAction action) {

@@ -7,14 +7,14 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Evaluator {
 
-    /// The row to give where an expression has no input.
+    /// The row to pass where an expression has no input.
     @Nullable Object[] NO_ROW = {};
 
     /// @param left the row of input 0
     /// @param right the row of input 1
     @Nullable Object value(@Nullable Object[] left, @Nullable Object[] right);
 
-    /// Whether a condition holds; NULL does not.
+    /// Returns whether the expression is true; NULL is not.
     default boolean isTrue(@Nullable Object[] left, @Nullable Object[] right) {
         return value(left, right) instanceof Boolean truth && truth;
     }

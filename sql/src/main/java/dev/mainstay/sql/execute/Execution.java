@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One run of one statement: what its steps and expressions share. Closed by whoever made it, after
-/// the rows.
+/// The state that the steps and expressions of one run of a statement share; PostgreSQL's `EState`.
+/// Its creator closes it after closing the rows.
 public final class Execution implements AutoCloseable {
 
-    /// Makes the rows of a plan's step.
+    /// Creates the executor node of a plan step.
     @FunctionalInterface
     public interface Opener {
         Rows open(Plan plan, Execution execution);
@@ -41,7 +41,7 @@ public final class Execution implements AutoCloseable {
     private final Deque<Runnable> closing = new ArrayDeque<>();
     private @Nullable IdentityHashMap<Plan, StepStatistics> actuals;
 
-    private @Nullable Deque<Runnable> due;
+    private @Nullable Deque<Runnable> deferredActions;
 
     private List<Plan> subPlans = List.of();
     private @Nullable Opener opener;
@@ -53,8 +53,8 @@ public final class Execution implements AutoCloseable {
 
     private boolean areArgumentsVariable;
 
-    /// @param transaction null only where no table is read
-    /// @param arguments the values of `$1` and on
+    /// @param transaction null only if no table is read
+    /// @param arguments the values of `$1`, `$2` and so on
     public Execution(
             Env env,
             @Nullable Transaction transaction,
@@ -69,7 +69,7 @@ public final class Execution implements AutoCloseable {
         this.memory = memory;
     }
 
-    /// Called once, by the executor, before anything is opened.
+    /// Called once by the executor, before any step is opened.
     public void begin(Plan.Statement statement, Opener opener) {
         this.opener = opener;
         subPlans = statement.subPlans();
@@ -77,7 +77,7 @@ public final class Execution implements AutoCloseable {
         stamps = new long[statement.parameters()];
     }
 
-    /// The rows of a step, not yet begun. The caller closes them.
+    /// Creates the node of a step, without running it. The caller closes it.
     public Rows open(Plan plan) {
         if (opener == null) {
             throw new IllegalStateException("no statement has begun");
@@ -116,7 +116,7 @@ public final class Execution implements AutoCloseable {
         return memory;
     }
 
-    /// The type that must exist, because an analyzed expression names it.
+    /// Returns a type that an analyzed expression names. Throws 42704 if it does not exist.
     public PgType type(int oid) {
         var type = Types.of(oid);
         if (type == null) {
@@ -129,7 +129,7 @@ public final class Execution implements AutoCloseable {
         return type;
     }
 
-    /// The value of `$number`, from 1.
+    /// Returns the value of `$number`, counted from 1.
     public @Nullable Object argument(int number) {
         if (number > arguments.length) {
             throw new SqlException(
@@ -138,8 +138,8 @@ public final class Execution implements AutoCloseable {
         return arguments[number - 1];
     }
 
-    /// From now on the values of `$1` and on may change: they are variables of a function, whose
-    /// expressions are computed often.
+    /// Declares that `$1`, `$2` and so on may change between evaluations, because they are a
+    /// function's variables.
     public void varyArguments() {
         areArgumentsVariable = true;
     }
@@ -148,7 +148,7 @@ public final class Execution implements AutoCloseable {
         return areArgumentsVariable;
     }
 
-    /// An execution parameter: a value that one step hands to those below it.
+    /// Returns an execution parameter: a value that a step passes to the steps below it.
     public @Nullable Object parameter(int number) {
         return parameters[number];
     }
@@ -158,17 +158,18 @@ public final class Execution implements AutoCloseable {
         stamps[number] = ++clock;
     }
 
-    /// Goes up with every [#setParameter], so that a step can tell whether what it kept is stale.
+    /// Returns a counter that grows with every [#setParameter], so that a step can tell whether its
+    /// cached rows are stale.
     public long clock() {
         return clock;
     }
 
-    /// What [#clock] was when this parameter was set last.
+    /// Returns the [#clock] at which this parameter was last set.
     public long stamp(int number) {
         return stamps[number];
     }
 
-    /// Says that the table of a recursion holds other rows now.
+    /// Notes that the work table of a recursive union has new rows.
     public void changeWorkTable(int union) {
         workTableStamps.put(union, ++clock);
     }
@@ -177,18 +178,17 @@ public final class Execution implements AutoCloseable {
         return workTableStamps.getOrDefault(union, 0L);
     }
 
-    /// Something that several steps use, made by the first that asks.
-    public <T> T shared(Object key, Class<T> type, Supplier<T> maker) {
+    /// Returns an object that several steps share. The first caller creates it.
+    public <T> T shared(Object key, Class<T> type, Supplier<T> factory) {
         var found = shared.get(key);
         if (found == null) {
-            found = maker.get();
+            found = factory.get();
             shared.put(key, found);
         }
         return type.cast(found);
     }
 
-    /// Throws 57014 once the statement is cancelled. Cheap: call it for every row that is looked
-    /// at.
+    /// Throws 57014 once the statement is cancelled. It is cheap: call it for every row.
     public void checkCancelled() {
         Interrupts.check();
         if (++steps >= STEPS_BETWEEN_CHECKS) {
@@ -197,7 +197,7 @@ public final class Execution implements AutoCloseable {
         }
     }
 
-    /// From now on steps are measured; call it before opening any.
+    /// Turns on measurements for EXPLAIN ANALYZE. Call it before opening any step.
     public void measure() {
         actuals = new IdentityHashMap<>();
     }
@@ -206,33 +206,34 @@ public final class Execution implements AutoCloseable {
         return actuals != null;
     }
 
-    /// What was measured of a step, or null if nobody measures.
-    public @Nullable StepStatistics actual(Plan plan) {
+    /// Returns a step's measurements, or null if measuring is off.
+    public @Nullable StepStatistics statistics(Plan plan) {
         return actuals == null ? null : actuals.computeIfAbsent(plan, _ -> new StepStatistics());
     }
 
-    /// From now on what is due [#whenWritten] waits for [#settle]: several steps write.
-    public void holdBack() {
-        due = new ArrayDeque<>();
+    /// Makes [#whenWritten] queue its actions until [#runDeferredActions]. Needed when several
+    /// steps write.
+    public void deferActions() {
+        deferredActions = new ArrayDeque<>();
     }
 
-    /// Runs `action` when all rows of the statement have been written, called by a step that has
-    /// written its own.
+    /// Runs `action` once the statement has written all its rows. A step calls this after its own
+    /// last row.
     public void whenWritten(Runnable action) {
-        if (due == null) {
+        if (deferredActions == null) {
             action.run();
         } else {
-            due.add(action);
+            deferredActions.add(action);
         }
     }
 
-    public void settle() {
-        while (due != null && !due.isEmpty()) {
-            due.remove().run();
+    public void runDeferredActions() {
+        while (deferredActions != null && !deferredActions.isEmpty()) {
+            deferredActions.remove().run();
         }
     }
 
-    /// Runs `action` when the statement is over, the last one first.
+    /// Registers an action for [#close]. The actions run in reverse order.
     public void onClose(Runnable action) {
         closing.push(action);
     }

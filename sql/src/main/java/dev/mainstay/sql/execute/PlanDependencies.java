@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What the rows of a plan depend on, so that a step knows whether it may give those again that it
-/// has kept: the execution parameters that are set outside of it, and the tables of recursions
-/// around it.
+/// The outside values that a plan's rows depend on: execution parameters, and the work tables of
+/// enclosing recursive unions. A step may reuse its cached rows while none of them changes.
+/// PostgreSQL's counterparts are `extParam` and `chgParam`.
 public final class PlanDependencies {
 
     private final Execution execution;
     private final Set<Integer> parameters = new HashSet<>();
     private final Set<Integer> workTables = new HashSet<>();
 
-    /// By the number of the plan. A common table is walked once, however often it is read.
+    /// The dependencies of each CTE by plan number, so that a CTE is walked only once.
     private final Map<Integer, PlanDependencies> ofCtes;
 
     public PlanDependencies(Plan plan, Execution execution) {
@@ -33,13 +33,13 @@ public final class PlanDependencies {
         walk(plan, Set.of());
     }
 
-    /// @param keys are computed from the rows, and kept with them
+    /// @param keys expressions that are computed from the rows and cached with them
     public PlanDependencies(Plan plan, List<Expr> keys, Execution execution) {
         this(plan, execution);
         keys.forEach(key -> walk(key, Set.of()));
     }
 
-    /// Whether anything was set since [Execution#clock] showed `clock`.
+    /// Returns whether a dependency was set after [Execution#clock] had the value `clock`.
     public boolean haveChangedSince(long clock) {
         for (int parameter : parameters) {
             if (execution.stamp(parameter) > clock) {
@@ -58,8 +58,8 @@ public final class PlanDependencies {
         return parameters.isEmpty() && workTables.isEmpty();
     }
 
-    /// @param inside what is set on the way here, and so does not come from outside: parameters by
-    ///   their numbers, recursions by theirs below zero
+    /// @param inside the values that the plan sets itself: parameter numbers, and recursive unions
+    ///   as −1 − id
     private void walk(Plan plan, Set<Integer> inside) {
         PlanTree.expressions(plan, expression -> walk(expression, inside));
         switch (plan) {

@@ -2,21 +2,21 @@ package dev.mainstay.sql.execute;
 
 import org.jspecify.annotations.Nullable;
 
-/// A stream of rows, pulled by its owner. Opening one does no work: that begins with the first
-/// [#next].
+/// An executor node: a stream of rows that its owner pulls, like PostgreSQL's `PlanState`. Opening
+/// it does no work; that begins with the first [#next].
 public interface Rows extends AutoCloseable {
 
-    /// The next row, or null at the end, from then on always.
+    /// Returns the next row, or null at the end and ever after.
     ///
-    /// The array is only for reading, and valid until the next call of any method here: whoever
-    /// keeps a row copies the array. The values in it are immutable and may be kept.
+    /// The array is read-only, and valid until the next call of any method here, so a caller that
+    /// keeps a row must copy it. The values in it are immutable and may be kept.
     @Nullable Object @Nullable [] next();
 
-    /// Begins again, with the execution parameters as they are now. What does not depend on a
-    /// changed one may be kept instead of computed again.
+    /// Restarts with the current execution parameters, like PostgreSQL's `ExecReScan`. Results that
+    /// depend on no changed parameter may be reused.
     void rewind();
 
-    /// Gives back memory and files; may be called twice. Never fails.
+    /// Frees memory and files. May be called twice, and never fails.
     @Override
     void close();
 }

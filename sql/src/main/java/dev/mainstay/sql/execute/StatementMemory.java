@@ -4,8 +4,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.memory.GrowthCheck;
 
-/// What one statement may keep on the heap. A step that sorts or hashes holds [#work] bytes and
-/// then goes on in files; what cannot do that reserves here, up to a ceiling for all of them.
+/// The heap budget of one statement. A step that sorts or hashes keeps [#work] bytes and spills the
+/// rest to files. State that cannot spill is reserved here, up to a ceiling for the whole
+/// statement.
 public final class StatementMemory {
 
     private static final long KILOBYTE = 1024;
@@ -21,7 +22,7 @@ public final class StatementMemory {
         this.ceiling = ceiling;
     }
 
-    /// By the setting `work_mem` as SHOW prints it. A statement may take an eighth of the heap.
+    /// Creates the budget from `work_mem` as SHOW prints it. The ceiling is an eighth of the heap.
     public static StatementMemory of(String workMem) {
         return new StatementMemory(bytes(workMem), Runtime.getRuntime().maxMemory() / 8);
     }

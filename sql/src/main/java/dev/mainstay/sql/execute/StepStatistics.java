@@ -2,8 +2,8 @@ package dev.mainstay.sql.execute;
 
 import org.jspecify.annotations.Nullable;
 
-/// What a step of a plan really did, summed over its loops, for EXPLAIN ANALYZE. Times include
-/// those of its inputs.
+/// The measurements of one step for EXPLAIN ANALYZE, summed over its loops. Times include those of
+/// its inputs.
 public final class StepStatistics {
 
     public long loops;
@@ -13,7 +13,8 @@ public final class StepStatistics {
     public long removedByFilter;
     public long removedByJoinFilter;
 
-    /// Of a sort: as EXPLAIN names it, `quicksort` and the like, with the space it took.
+    /// A sort's method as EXPLAIN names it, such as `quicksort`. The fields below hold the space it
+    /// took.
     public @Nullable String sortMethod;
 
     public boolean isOnDisk;

@@ -2,11 +2,12 @@ package dev.mainstay.sql.execute;
 
 import dev.mainstay.sql.plan.tree.Plan;
 
-/// Reads and writes stored tables. Inputs are opened by [Execution#open]; filters and values are
-/// compiled by `Expressions`.
+/// Creates the executor nodes that scan, lock and write stored tables; `table.StoredTables`
+/// implements it. Those nodes call back into the executor: they open their inputs with
+/// [Execution#open], and compile filters and values with `Evaluators`.
 public interface TableAccess {
 
-    /// For what runs without tables.
+    /// For executions that touch no table.
     TableAccess NONE =
             new TableAccess() {
                 @Override

@@ -1,8 +1,14 @@
-/// What a running statement is made of, for those who take part in running it: streams of [Rows],
-/// compiled expressions ([Evaluator]), and [Execution], which holds all that one statement needs.
+/// The executor's contracts: streams of [Rows], compiled expressions ([Evaluator]), and the
+/// [Execution] that holds the state of one running statement. One thread runs a statement.
 ///
-/// `execute.store` keeps rows, `execute.expression` compiles expressions, `execute.node` runs
-/// plans. One thread runs a statement.
+/// Start at `execute.node.Executor`, which opens a plan as a tree of nodes. `execute.expression`
+/// compiles expressions, and `execute.store` keeps rows in memory and in temporary files.
+///
+/// The executor leaves these packages for scans, row locks and writes of stored tables: it asks
+/// [TableAccess] for those nodes, which `sql.table` implements. A node that locks or writes is in
+/// turn fed by the executor, since it opens its input through [Execution#open]. An UPDATE therefore
+/// runs as `CompletedRows` (here), which pulls from `table.ModifiedRows`, which pulls from its
+/// input: joins and filters (here) over a `table.IndexScan`.
 @NullMarked
 package dev.mainstay.sql.execute;
 

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An index's columns and predicate in the terms of a query that reads its table.
+/// An index's columns and predicate as expressions of the query that reads its table. PostgreSQL's
+/// `IndexOptInfo`.
 record IndexExpressions(
         BaseTable table,
         Relation relation,
@@ -42,7 +43,7 @@ record IndexExpressions(
         return new Expr.Var(table.entry, attribute, column.type(), column.typmod(), 0, 0);
     }
 
-    /// SQL of the descriptor, prepared as the query's own expressions are.
+    /// Analyzes SQL from the descriptor and preprocesses it like the query's own expressions.
     private static Expr read(BaseTable table, Relation relation, String text, int type) {
         var context = table.level.planning.context;
         return prepared(table.entry, context, context.read(relation, text, type, -1));
@@ -67,7 +68,7 @@ record IndexExpressions(
         }
     }
 
-    /// Whether a column's keys may be out of order: see [KeyVersions].
+    /// Returns whether a column's keys may be out of order: see [KeyVersions].
     boolean isOutdated(Relation.Part part) {
         return KeyVersions.isOutdated(part, table.level.planning.context.catalog());
     }
@@ -76,7 +77,7 @@ record IndexExpressions(
         return index.parts().stream().anyMatch(this::isOutdated);
     }
 
-    /// Whether the index has all rows that the filters let through.
+    /// Returns whether the index contains all rows that pass the filters.
     boolean isUsable(List<Clause> filters) {
         if (predicate == null) {
             return true;
@@ -90,14 +91,14 @@ record IndexExpressions(
         return true;
     }
 
-    /// Whether all rows of the index fulfil the condition.
+    /// Returns whether the index's predicate implies the condition.
     boolean implies(Clause clause) {
         return predicate != null
                 && PredicateImplication.follows(clause.expression, Simplifier.conjuncts(predicate));
     }
 
-    /// The order of the entries that have the same first `equal` columns: the other columns, then
-    /// the row's key.
+    /// Returns the order of the entries that agree in the first `equal` columns: the other columns,
+    /// then the row's key.
     List<Path.Order> order(JoinGraph graph, int equal) {
         var order = new ArrayList<Path.Order>();
         if (isOutdated()) {

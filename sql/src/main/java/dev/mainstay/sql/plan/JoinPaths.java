@@ -7,14 +7,16 @@ import dev.mainstay.sql.query.Query;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Finds the ways to join two relations: loops, and hash tables on either side.
+/// Creates the paths that join two relations: nested loops, and hash joins with either side hashed.
+/// PostgreSQL's counterpart is `joinpath.c`.
 final class JoinPaths {
 
     /// With more tables, a join is not parameterized by other tables' rows if it can run without
     /// them: the number of such paths grows with a high power of the number of tables.
     private static final int PARAMETERIZED_TABLES_MAX = 16;
 
-    /// Where rows are expected to be fewer than that, nobody should count on it.
+    /// A nested loop that could be a hash join is costed with at least so many rows, because low
+    /// estimates are often wrong.
     private static final double LOOP_ROWS_MIN = 30;
 
     private final JoinGraph graph;
@@ -29,11 +31,12 @@ final class JoinPaths {
         this.context = graph.level.planning.context;
     }
 
-    /// One join as it is looked at, for whatever ways to its sides.
+    /// One join, independent of the paths of its sides.
     ///
-    /// @param keys how many of the conditions a hash table can be made of
-    /// @param onCost of asking all conditions once, `restCost` of those that are no keys
-    /// @param sources tables whose rows may still be missing afterwards
+    /// @param keys how many of the conditions can be hash keys
+    /// @param onCost the cost of evaluating all conditions once; `restCost` leaves out the hash
+    ///   keys
+    /// @param sources the tables by which the join's paths may be parameterized
     private record Task(
             Query.JoinKind kind,
             JoinRelation result,
@@ -92,7 +95,7 @@ final class JoinPaths {
         return Math.max(1, rows * selectivity.of(filters));
     }
 
-    /// Adds the ways to join these two to `result`.
+    /// Adds the paths that join `a` and `b` to `result`.
     void add(
             JoinRelation result,
             JoinRelation a,
@@ -127,7 +130,8 @@ final class JoinPaths {
         }
     }
 
-    /// The right side of a semi-join, each value once, joined in either direction.
+    /// Adds paths that make a semi-join's right side unique and then use an inner join, in either
+    /// direction.
     private void addUniqueInnerPaths(
             JoinRelation result,
             JoinRelation left,
@@ -160,7 +164,7 @@ final class JoinPaths {
         pair(task, unique, left.paths);
     }
 
-    /// Whether no two rows of the right side are equal in what is compared.
+    /// Returns whether the right side is already unique in the compared columns.
     private static boolean isAlreadyUnique(Path right, OuterJoin join) {
         if (!(right instanceof Path.Scan scan)) {
             return false;
@@ -207,7 +211,7 @@ final class JoinPaths {
         }
     }
 
-    /// Whether a join that still needs other tables' rows can be of use.
+    /// Returns whether a join path with this parameterization is worth creating.
     private boolean isUsefulParameterization(Task task, Path left, Path right, long requiredOuter) {
         if (requiredOuter != 0
                 && Long.bitCount(graph.tables) > PARAMETERIZED_TABLES_MAX
@@ -280,7 +284,7 @@ final class JoinPaths {
         join(task, left, inner, false, on, requiredOuter, left.cost().startup(), total, order);
     }
 
-    /// Conditions that do not hold already.
+    /// Returns the conditions that the parameterized right side does not enforce already.
     private static List<Clause> unenforced(List<Clause> clauses, Path left, Path right) {
         var open = new ArrayList<Clause>(clauses.size());
         for (var clause : clauses) {
@@ -305,13 +309,13 @@ final class JoinPaths {
         return context.isEnabled(setting) ? 0 : Costs.DISABLED;
     }
 
-    /// Whether it gives one row at most.
+    /// Returns whether the path produces at most one row.
     private static boolean isSingle(Path path) {
         return path instanceof Path.Scan scan && scan.use() != null && scan.use().isUnique();
     }
 
-    /// The right side, kept if running it again would cost more than that. The left side may well
-    /// have more rows than expected.
+    /// Materializes the right side unless rescanning it is cheap or happens at most once. The left
+    /// side may well have more rows than estimated.
     private static Path materialized(Path left, Path right) {
         boolean isCheap =
                 right instanceof Path.Scan scan

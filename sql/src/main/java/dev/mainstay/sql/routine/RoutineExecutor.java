@@ -102,7 +102,7 @@ public final class RoutineExecutor implements RoutineCalls, TriggerCalls {
             @Nullable PgRecord before,
             @Nullable PgRecord now,
             @Nullable Changes changes) {
-        if (trigger.isForChanges()) {
+        if (trigger.suppressesRedundantUpdates()) {
             return changed(trigger, event, before, now);
         }
         var site = site(trigger);

@@ -97,7 +97,7 @@ final class TriggerVariables {
     }
 
     private static @Nullable Object[] tables(Trigger trigger, @Nullable Changes changes) {
-        if (changes == null || !trigger.hasTables()) {
+        if (changes == null || !trigger.hasTransitionTables()) {
             return new Object[0];
         }
         if (trigger.oldTable() == null) {

@@ -1,8 +1,8 @@
 package dev.mainstay.sql.sequence;
 
 import dev.mainstay.sql.access.AccessControl;
+import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.Relation;
-import dev.mainstay.sql.catalog.StoredForm;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Env;
@@ -50,7 +50,7 @@ public final class SessionSequences implements Sequences {
         }
         var row = transaction.getNewest(key);
         if (row != null
-                && StoredForm.decode(key, row.value(), row.offset()) instanceof Relation newest) {
+                && CatalogCodec.decode(key, row.value(), row.offset()) instanceof Relation newest) {
             return newest;
         }
         throw new SqlException(

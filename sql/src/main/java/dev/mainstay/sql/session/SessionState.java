@@ -108,7 +108,7 @@ final class SessionState implements Backend, SessionSettings.Session {
     private String name(int oid) {
         var role = context.env.latestCatalog().role(oid);
         if (role == null) {
-            throw AccessControl.gone(oid);
+            throw AccessControl.droppedRole(oid);
         }
         return role.name();
     }
@@ -117,7 +117,7 @@ final class SessionState implements Backend, SessionSettings.Session {
     public boolean isMemberOf(int other) {
         var catalog = context.env.latestCatalog();
         var role = catalog.role(currentRole());
-        return role != null && new RolePrivileges(catalog, role).isMemberOf(other);
+        return role != null && new RolePrivileges(catalog, role).hasPrivilegesOf(other);
     }
 
     @Override
@@ -400,7 +400,7 @@ final class SessionState implements Backend, SessionSettings.Session {
         }
         var wanted = role(catalog, name);
         var user = catalog.role(sessionRole());
-        if (user == null || !new RolePrivileges(catalog, user).mayBecome(wanted.oid())) {
+        if (user == null || !new RolePrivileges(catalog, user).canSetRole(wanted.oid())) {
             throw denied("permission denied to set role \"" + name + "\"");
         }
         roles.put(name, new Taken(wanted.oid(), wanted.isSuperuser()));

@@ -177,7 +177,7 @@ final class SessionViews implements ServerRows {
             List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
         var rights = self == null ? null : new RolePrivileges(context.view(), self);
-        boolean seesAll = rights != null && rights.isMemberOf(READ_ALL_STATS);
+        boolean seesAll = rights != null && rights.hasPrivilegesOf(READ_ALL_STATS);
         for (var row : rows) {
             var role = roleOf(row, context.view());
             if (role != null) {
@@ -185,7 +185,7 @@ final class SessionViews implements ServerRows {
                 row.put("usename", role.name());
             }
             row.put("client_addr", address((String) row.get("client_addr")));
-            boolean isOwn = rights != null && role != null && rights.isMemberOf(role.oid());
+            boolean isOwn = rights != null && role != null && rights.hasPrivilegesOf(role.oid());
             if (!seesAll && !isOwn && row.containsKey("pid")) {
                 row.keySet().retainAll(SEEN_BY_ALL);
                 row.put("query", "<insufficient privilege>");
@@ -214,8 +214,8 @@ final class SessionViews implements ServerRows {
             boolean isOwn =
                     rights != null
                             && row.get("userid") instanceof Long role
-                            && rights.isMemberOf(role.intValue());
-            if (!isOwn && (rights == null || !rights.isMemberOf(READ_ALL_STATS))) {
+                            && rights.hasPrivilegesOf(role.intValue());
+            if (!isOwn && (rights == null || !rights.hasPrivilegesOf(READ_ALL_STATS))) {
                 row.remove("queryid");
                 row.put("query", "<insufficient privilege>");
             }
@@ -253,7 +253,7 @@ final class SessionViews implements ServerRows {
         row.put(RESET, started());
         row.put("tup_returned", tables.total(Kind.READ) + tables.total(Kind.FETCHED));
         row.put("tup_fetched", tables.total(Kind.FETCHED));
-        row.put("temp_files", SpillFile.filesMade());
+        row.put("temp_files", SpillFile.filesCreated());
         row.put("temp_bytes", SpillFile.bytesWritten());
         row.put("tup_inserted", tables.total(Kind.INSERTED));
         row.put("tup_updated", tables.total(Kind.UPDATED));

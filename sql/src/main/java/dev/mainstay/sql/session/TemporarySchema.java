@@ -65,7 +65,7 @@ final class TemporarySchema {
 
     /// ON COMMIT of the tables that have it.
     static void finish(SessionContext context) {
-        if (context.catalog.endings().isEmpty() || context.block.begun() == null) {
+        if (context.catalog.onCommitActions().isEmpty() || context.block.begun() == null) {
             return;
         }
         context.beginStatement(false);

@@ -172,7 +172,7 @@ public final class ObjectDependencies {
         for (var trigger : relation.triggers()) {
             var dependent = new ObjectAddress(BuiltInObjects.CLASS_TRIGGER, trigger.oid(), 0);
             add(dependent, self, DependencyType.AUTO);
-            if (!trigger.isForChanges()) {
+            if (!trigger.suppressesRedundantUpdates()) {
                 add(dependent, procedure(trigger.function()), DependencyType.NORMAL);
             }
         }

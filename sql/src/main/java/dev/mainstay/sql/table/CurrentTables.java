@@ -1,9 +1,9 @@
 package dev.mainstay.sql.table;
 
+import dev.mainstay.sql.catalog.CatalogCodec;
 import dev.mainstay.sql.catalog.CatalogKeys;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.StoredForm;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
@@ -103,7 +103,7 @@ final class CurrentTables {
         var object =
                 known != null && stored.isSame(known.stored)
                         ? known.table
-                        : StoredForm.decode(key, stored.value(), stored.offset());
+                        : CatalogCodec.decode(key, stored.value(), stored.offset());
         if (!(object instanceof Relation table)) {
             return null;
         }
@@ -133,7 +133,7 @@ final class CurrentTables {
             throw changed(table);
         }
         for (var trigger : table.triggers()) {
-            if (!trigger.isForChanges()
+            if (!trigger.suppressesRedundantUpdates()
                     && execution.catalog().routine(trigger.function()) == null) {
                 throw new SqlException(
                         SqlState.OBJECT_IN_USE,

@@ -264,7 +264,7 @@ final class ForeignKeyChecks {
                 .isEmpty();
     }
 
-    static Relation.Foreign foreign(Reference reference) {
+    static Relation.ForeignKey foreign(Reference reference) {
         var foreign = reference.constraint.foreign();
         if (foreign == null) {
             throw new AssertionError("no foreign key: " + reference.constraint.name());

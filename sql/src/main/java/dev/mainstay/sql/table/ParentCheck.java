@@ -133,7 +133,7 @@ final class ParentCheck {
     /// no parent can have them.
     private @Nullable Object @Nullable [] toParentKey(
             Constraint constraint,
-            Relation.Foreign foreign,
+            Relation.ForeignKey foreign,
             Relation.Index index,
             TableLayout child,
             TableLayout parent,

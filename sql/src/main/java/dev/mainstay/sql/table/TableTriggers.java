@@ -194,7 +194,7 @@ final class TableTriggers {
             @Nullable Object @Nullable [] now) {
         for (var enabled : triggers) {
             var trigger = enabled.trigger;
-            if (!trigger.isEarly() || !matches(trigger, event, true)) {
+            if (!trigger.firesBeforeWrite() || !matches(trigger, event, true)) {
                 continue;
             }
             var old = before == null ? null : ScanProjection.record(layout, before);
@@ -325,7 +325,7 @@ final class TableTriggers {
 
     private @Nullable TransitionRows transitionRows(TriggerEvent event) {
         for (var enabled : triggers) {
-            if (enabled.trigger.hasTables() && enabled.trigger.events().contains(event)) {
+            if (enabled.trigger.hasTransitionTables() && enabled.trigger.events().contains(event)) {
                 return statementState.changes.computeIfAbsent(
                         event, _ -> new TransitionRows(layout, execution));
             }

@@ -2,7 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.Foreign;
+import dev.mainstay.sql.catalog.Relation.ForeignKey;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.kind.ConstraintKind;
@@ -207,7 +207,7 @@ public final class SampleCatalog {
         /// @param index the referenced table's
         public Table foreignKey(String column, int table, int referenced, int index) {
             var foreign =
-                    new Foreign(
+                    new ForeignKey(
                             table,
                             List.of(referenced),
                             ForeignKeyAction.NO_ACTION,
@@ -251,7 +251,7 @@ public final class SampleCatalog {
                 List<Integer> numbers,
                 int index,
                 @Nullable String expression,
-                @Nullable Foreign foreign) {
+                @Nullable ForeignKey foreign) {
             constraints.add(
                     new Constraint(
                             oid + 100_000 * (constraints.size() + 1),

@@ -3,26 +3,26 @@ package dev.mainstay.sql.execute.expression;
 import dev.mainstay.sql.type.PgArray;
 import org.jspecify.annotations.Nullable;
 
-/// Elements and slices of arrays by their subscripts. What lies outside is NULL or empty, never an
-/// error.
+/// Reads elements and slices of arrays. A subscript out of range yields NULL or an empty array,
+/// never an error.
 final class ArrayAccess {
 
     private ArrayAccess() {}
 
-    static @Nullable Object element(PgArray array, int[] places) {
-        int offset = offset(array, places);
+    static @Nullable Object element(PgArray array, int[] subscripts) {
+        int offset = offset(array, subscripts);
         return offset < 0 ? null : array.elements()[offset];
     }
 
-    /// Where an element stands in row-major order, or -1 if there is none.
-    static int offset(PgArray array, int[] places) {
-        if (places.length != array.dimensions()) {
+    /// Returns an element's offset in row-major order, or -1 if it does not exist.
+    static int offset(PgArray array, int[] subscripts) {
+        if (subscripts.length != array.dimensions()) {
             return -1;
         }
         int offset = 0;
-        for (int i = 0; i < places.length; i++) {
+        for (int i = 0; i < subscripts.length; i++) {
             int length = array.lengths()[i];
-            long place = (long) places[i] - array.lowerBounds()[i];
+            long place = (long) subscripts[i] - array.lowerBounds()[i];
             if (place < 0 || place >= length) {
                 return -1;
             }
@@ -31,8 +31,8 @@ final class ArrayAccess {
         return offset;
     }
 
-    /// The part between the bounds, both included, where a null one is the array's own. Dimensions
-    /// without a subscript are taken whole. Its own bounds begin at 1.
+    /// Returns the slice between the inclusive bounds; a null bound is the array's own. Dimensions
+    /// without a subscript are taken whole. The result's lower bounds are 1.
     static PgArray slice(PgArray array, @Nullable Integer[] lower, @Nullable Integer[] upper) {
         int dimensions = array.dimensions();
         if (dimensions < upper.length || dimensions == 0) {
@@ -62,13 +62,13 @@ final class ArrayAccess {
         return new PgArray(array.elementType(), lengths, ones, elements);
     }
 
-    /// A bound of a slice, or the array's own where none was given.
+    /// Returns a bound of a slice, or the array's own if none was given.
     static int bound(@Nullable Integer[] bounds, int dimension, int own) {
         var given = dimension < bounds.length ? bounds[dimension] : null;
         return given == null ? own : given;
     }
 
-    /// Where the n-th element of a slice stands in the array around it.
+    /// Returns the offset of a slice's n-th element within the whole array.
     static int source(int number, int[] starts, int[] lengths, int[] outerLengths) {
         int offset = 0;
         int scale = 1;

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Arrays and rows: made of values, and taken apart.
+/// Compiles the expressions that build arrays and rows, or take them apart.
 final class ArrayAndRowEvaluators {
 
     private static final int MAX_DIMENSIONS = 6;
@@ -46,8 +46,8 @@ final class ArrayAndRowEvaluators {
         };
     }
 
-    /// An array of arrays, which must all have the same dimensions. Null and empty ones can only
-    /// stand among their like, and make an empty array.
+    /// Builds an array from arrays of equal dimensions. If all are NULL or empty the result is
+    /// empty; mixing those with others is an error.
     static PgArray nest(PgType elementType, @Nullable Object[] arrays) {
         PgArray first = null;
         int empty = 0;
@@ -118,8 +118,8 @@ final class ArrayAndRowEvaluators {
         };
     }
 
-    /// Stored rows keep the values of dropped columns. No row value may show them, whoever built
-    /// it.
+    /// Replaces dropped columns by NULL: stored rows keep their values, which no row value may
+    /// show.
     private static List<Expr> withDroppedFields(Expr.Row row, ExpressionCompiler compiler) {
         var parts = new ArrayList<>(row.fields());
         if (compiler.type(row.type()).codec() instanceof RecordCodec(_, var declared)

@@ -6,26 +6,29 @@ import dev.mainstay.sql.type.PgArray;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Arrays with an element or a slice replaced. Those of one dimension grow as needed, with nulls in
-/// between.
+/// Replaces an element or a slice of an array. A one-dimensional array grows as needed, padded with
+/// NULLs.
 final class ArrayAssignment {
 
     static final int MAX_LENGTH = 134_217_727;
 
     private ArrayAssignment() {}
 
-    static PgArray element(PgArray array, int[] places, @Nullable Object value) {
+    static PgArray element(PgArray array, int[] subscripts, @Nullable Object value) {
         if (array.dimensions() == 0) {
-            var lengths = new int[places.length];
+            var lengths = new int[subscripts.length];
             Arrays.fill(lengths, 1);
             return new PgArray(
-                    array.elementType(), lengths, places.clone(), new @Nullable Object[] {value});
+                    array.elementType(),
+                    lengths,
+                    subscripts.clone(),
+                    new @Nullable Object[] {value});
         }
-        if (array.dimensions() != places.length) {
+        if (array.dimensions() != subscripts.length) {
             throw wrongNumber();
         }
-        var wide = places.length == 1 ? widen(array, places[0], places[0]) : array;
-        int offset = ArrayAccess.offset(wide, places);
+        var wide = subscripts.length == 1 ? widen(array, subscripts[0], subscripts[0]) : array;
+        int offset = ArrayAccess.offset(wide, subscripts);
         if (offset < 0) {
             throw error("array subscript out of range");
         }
@@ -82,7 +85,7 @@ final class ArrayAssignment {
         return new PgArray(array.elementType(), array.lengths(), array.lowerBounds(), elements);
     }
 
-    /// A slice of an empty array says by its bounds what the new array is like.
+    /// Assigns to a slice of an empty array; the slice's bounds become the array's.
     private static PgArray fresh(
             PgArray array, @Nullable Integer[] lower, @Nullable Integer[] upper, PgArray source) {
         var lengths = new int[upper.length];
@@ -114,7 +117,7 @@ final class ArrayAssignment {
                 Arrays.copyOf(source.elements(), (int) count));
     }
 
-    /// The same array of one dimension, made long enough for places `from` to `to`.
+    /// Extends a one-dimensional array to cover the subscripts `from` to `to`.
     private static PgArray widen(PgArray array, int from, int to) {
         int first = array.lowerBounds()[0];
         int length = array.lengths()[0];

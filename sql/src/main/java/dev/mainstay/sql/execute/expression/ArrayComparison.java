@@ -11,8 +11,8 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import org.jspecify.annotations.Nullable;
 
-/// `x = ANY (array)` and its like. Where many elements are tested for equality they are hashed, and
-/// the table is kept as long as the array is the same object.
+/// Evaluates `x operator ANY (array)` and ALL. For equality with many elements it builds a hash
+/// table, which it keeps while the array is the same object.
 final class ArrayComparison implements Evaluator {
 
     /// As in PostgreSQL: below this a loop is faster.
@@ -54,7 +54,7 @@ final class ArrayComparison implements Evaluator {
         return new ArrayComparison(call, compiler);
     }
 
-    /// How elements can be hashed: for `= ANY`, and for `<> ALL`, which is its opposite.
+    /// Returns the equality to hash by, for `= ANY` and its negation `<> ALL`; else null.
     private static @Nullable HashableEquality equality(Expr.ScalarArrayCall call) {
         var operator = BuiltInOperators.get(call.operator());
         var equal = call.isAll() ? BuiltInOperators.of(operator.negator()) : operator;
@@ -87,10 +87,10 @@ final class ArrayComparison implements Evaluator {
         boolean isUnknown = false;
         for (var element : elements) {
             y.content = element;
-            var answer = test.value(left, right);
-            if (answer == null) {
+            var result = test.value(left, right);
+            if (result == null) {
                 isUnknown = true;
-            } else if ((Boolean) answer != isAll) {
+            } else if ((Boolean) result != isAll) {
                 return !isAll;
             }
         }

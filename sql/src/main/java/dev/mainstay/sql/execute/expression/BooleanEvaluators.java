@@ -110,8 +110,8 @@ final class BooleanEvaluators {
         return (left, right) -> Objects.equals(argument.value(left, right), wanted) != isNot;
     }
 
-    /// `(a, b) < (c, d)`: the first pair that differs decides, and a null before it leaves the
-    /// answer open.
+    /// Compiles `(a, b) < (c, d)`. The first unequal pair decides, and a NULL before it makes the
+    /// result NULL.
     static Evaluator rows(Expr.RowCompare rows, ExpressionCompiler compiler) {
         int count = rows.left().size();
         var pairs = new PairOrder[count];
@@ -180,7 +180,7 @@ final class BooleanEvaluators {
                     compiler);
         }
 
-        /// Takes both values; false if one is null.
+        /// Evaluates both operands. Returns false if one is NULL.
         boolean evaluate(@Nullable Object[] left, @Nullable Object[] right) {
             x.content = a.value(left, right);
             y.content = b.value(left, right);

@@ -52,7 +52,7 @@ final class CallEvaluators {
         };
     }
 
-    /// A function of two arguments, called on whatever these give.
+    /// Compiles a call of a two-argument function on two evaluators.
     static Evaluator binary(
             int function,
             int type,
@@ -80,7 +80,8 @@ final class CallEvaluators {
         return isConstant(procedure, arguments, compiler) ? new LazyConstant(compiled) : compiled;
     }
 
-    /// Whether the result is the same as long as the statement runs. A setting may change.
+    /// Returns whether the result is the same for the whole statement. That of `current_setting` is
+    /// not.
     private static boolean isConstant(
             Procedure procedure, Evaluator[] arguments, ExpressionCompiler compiler) {
         boolean isStable = procedure.volatility() == Volatility.STABLE;
@@ -101,7 +102,7 @@ final class CallEvaluators {
         boolean isStrict = procedure.isStrict();
         return switch (procedure.implementation()) {
             case null -> missing(procedure, call, isStrict ? arguments : new Evaluator[0]);
-            case Fn.Zero f -> (_, _) -> counted(f.call(call));
+            case Fn.Zero f -> (_, _) -> checkHeap(f.call(call));
             case Fn.One f -> one(f, call, isStrict, arguments[0]);
             case Fn.Two f -> two(f, call, isStrict, arguments[0], arguments[1]);
             case Fn.Many f -> many(f, call, isStrict, arguments);
@@ -109,8 +110,9 @@ final class CallEvaluators {
         };
     }
 
-    /// A large value: there must be room for another one of its size.
-    static @Nullable Object counted(@Nullable Object value) {
+    /// Returns a function's result. For a large value, first checks that the heap has room for
+    /// another of its size.
+    static @Nullable Object checkHeap(@Nullable Object value) {
         Interrupts.check();
         if (value instanceof String text) {
             if (text.length() >= NodeHeap.LARGE) {
@@ -124,11 +126,11 @@ final class CallEvaluators {
 
     private static Evaluator one(Fn.One f, CallSite call, boolean isStrict, Evaluator a) {
         if (!isStrict) {
-            return (left, right) -> counted(f.call(call, a.value(left, right)));
+            return (left, right) -> checkHeap(f.call(call, a.value(left, right)));
         }
         return (left, right) -> {
             var x = a.value(left, right);
-            return x == null ? null : counted(f.call(call, x));
+            return x == null ? null : checkHeap(f.call(call, x));
         };
     }
 
@@ -136,7 +138,7 @@ final class CallEvaluators {
             Fn.Two f, CallSite call, boolean isStrict, Evaluator a, Evaluator b) {
         if (!isStrict) {
             return (left, right) ->
-                    counted(f.call(call, a.value(left, right), b.value(left, right)));
+                    checkHeap(f.call(call, a.value(left, right), b.value(left, right)));
         }
         return (left, right) -> {
             var x = a.value(left, right);
@@ -144,7 +146,7 @@ final class CallEvaluators {
                 return null;
             }
             var y = b.value(left, right);
-            return y == null ? null : counted(f.call(call, x, y));
+            return y == null ? null : checkHeap(f.call(call, x, y));
         };
     }
 
@@ -152,11 +154,11 @@ final class CallEvaluators {
             Fn.Many f, CallSite call, boolean isStrict, Evaluator[] arguments) {
         return (left, right) -> {
             var values = values(arguments, isStrict, left, right);
-            return values == null ? null : counted(f.call(call, values));
+            return values == null ? null : checkHeap(f.call(call, values));
         };
     }
 
-    /// The arguments of a call, or null if it is strict and one of them is.
+    /// Evaluates a call's arguments. Returns null if the call is strict and one is NULL.
     static @Nullable Object @Nullable [] values(
             Evaluator[] arguments,
             boolean isStrict,
@@ -172,7 +174,8 @@ final class CallEvaluators {
         return values;
     }
 
-    /// Fails only when it is reached: statements of clients' tools mention more than they use.
+    /// Compiles an unimplemented function to fail only when it is reached, because the queries of
+    /// client tools mention more than they use.
     private static Evaluator missing(Procedure procedure, CallSite call, Evaluator[] strict) {
         return (left, right) -> {
             if (values(strict, true, left, right) == null) {
@@ -228,7 +231,7 @@ final class CallEvaluators {
         };
     }
 
-    /// A call in FROM or at the top of a select list.
+    /// Compiles a call in FROM or at the top of a select list.
     static SetEvaluator set(Expr expression, ExpressionCompiler compiler) {
         if (!(expression instanceof Expr.FunctionCall function) || !function.returnsSet()) {
             var single = compiler.compile(expression);

@@ -36,11 +36,11 @@ final class ComparedSubPlan implements Evaluator {
         if (row.content == null) {
             return null;
         }
-        var answer = test.value(left, right);
+        var result = test.value(left, right);
         if (found.next() != null) {
             throw SubPlanEvaluators.tooMany();
         }
-        return answer;
+        return result;
     }
 
     private @Nullable Object any(@Nullable Object[] left, @Nullable Object[] right, boolean isAll) {
@@ -48,10 +48,10 @@ final class ComparedSubPlan implements Evaluator {
         boolean isUnknown = false;
         for (var next = found.next(); next != null; next = found.next()) {
             row.content = next;
-            var answer = test.value(left, right);
-            if (answer == null) {
+            var result = test.value(left, right);
+            if (result == null) {
                 isUnknown = true;
-            } else if ((Boolean) answer != isAll) {
+            } else if ((Boolean) result != isAll) {
                 return !isAll;
             }
         }

@@ -3,8 +3,8 @@ package dev.mainstay.sql.execute.expression;
 import dev.mainstay.sql.execute.Evaluator;
 import org.jspecify.annotations.Nullable;
 
-/// Comparisons whose operands are plain Java objects. `accepted` says which outcomes are true: bit
-/// 0 less, bit 1 equal, bit 2 greater.
+/// Fast comparisons of integers and texts. `accepted` says which outcomes are true: bit 0 less, bit
+/// 1 equal, bit 2 greater.
 final class ComparisonEvaluators {
 
     private ComparisonEvaluators() {}
@@ -98,7 +98,7 @@ final class ComparisonEvaluators {
         }
     }
 
-    /// Whole numbers of any two sizes.
+    /// Compares integers of any two sizes.
     private record Numbers(Evaluator a, Evaluator b, int accepted) implements Evaluator {
 
         @Override

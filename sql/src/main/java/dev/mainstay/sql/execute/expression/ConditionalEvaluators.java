@@ -4,7 +4,7 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.query.Expr;
 
-/// Expressions that give one of several values: CASE, COALESCE, GREATEST and LEAST.
+/// Compiles the expressions that choose one of several values: CASE, COALESCE, GREATEST and LEAST.
 final class ConditionalEvaluators {
 
     private ConditionalEvaluators() {}
@@ -58,7 +58,7 @@ final class ConditionalEvaluators {
         };
     }
 
-    /// Nulls do not count.
+    /// Compiles GREATEST or LEAST, which ignore NULLs.
     static Evaluator minMax(Expr.MinMax minMax, ExpressionCompiler compiler) {
         var arguments = compiler.compile(minMax.arguments());
         var order = RowOrder.of(compiler.type(minMax.type()));

@@ -11,13 +11,13 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 import org.jspecify.annotations.Nullable;
 
-/// Computes expressions before anything runs, where they cannot come out differently later.
+/// Evaluates constant expressions for the planner.
 public final class ConstantFolding {
 
     private ConstantFolding() {}
 
-    /// The value of an expression made of constants and immutable functions, or null if it has to
-    /// wait for the execution. What the computation throws comes through.
+    /// Evaluates an expression of constants and immutable functions. Returns null if it must wait
+    /// for execution. Errors propagate.
     public static Expr.@Nullable Const fold(Expr expression, Execution execution) {
         if (ExprTree.contains(expression, part -> !isFixed(part, execution))) {
             return null;

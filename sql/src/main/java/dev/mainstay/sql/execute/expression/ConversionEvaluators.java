@@ -7,8 +7,8 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgArray;
 import org.jspecify.annotations.Nullable;
 
-/// Conversions that are no function calls: by text, of each element of an array, to a domain; and
-/// the next value of a sequence in its column's type.
+/// Compiles conversions that are not function calls (through text, of array elements, to a domain),
+/// and the next value of an identity column.
 final class ConversionEvaluators {
 
     private ConversionEvaluators() {}
@@ -37,7 +37,7 @@ final class ConversionEvaluators {
                     var value = argument.value(left, right);
                     return value == null
                             ? null
-                            : CallEvaluators.counted(
+                            : CallEvaluators.checkHeap(
                                     input.parse(output.format(value, formats), typmod, formats));
                 };
         return argument instanceof ConstantEvaluator || argument instanceof LazyConstant

@@ -12,8 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a value pass that a domain accepts. A domain over another one begins with the constraints
-/// of that.
+/// Checks a value against a domain's constraints, beginning with those of its base domain.
 final class DomainCheck implements Evaluator {
 
     private record Check(String name, Evaluator condition) {}
@@ -59,7 +58,7 @@ final class DomainCheck implements Evaluator {
                     null);
         }
         for (var check : checks) {
-            // A condition may hold the same domain again, so the value is set before each.
+            // A condition may use the same domain again, so the value is set before each.
             value.content = candidate;
             if (Boolean.FALSE.equals(check.condition().value(left, right))) {
                 throw about(

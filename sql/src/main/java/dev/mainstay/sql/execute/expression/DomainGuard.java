@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Checks values of domains that no expression converts: those inside of arrays and rows that are
-/// read from text. Belongs to one session.
+/// Checks domain values that no expression converts: the elements and fields of arrays and rows
+/// that are parsed from text. Belongs to one session.
 public final class DomainGuard {
 
     private static final StatementMemory MEMORY = new StatementMemory(1 << 20, 1 << 26);

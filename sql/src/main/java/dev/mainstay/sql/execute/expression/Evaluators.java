@@ -7,8 +7,8 @@ import dev.mainstay.sql.query.Expr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Turns expressions into [Evaluator]s. Their columns are [Expr.Slot]s, their subqueries
-/// [Expr.SubPlan]s.
+/// Compiles planned expressions into [Evaluator]s, like PostgreSQL's `ExecInitExpr`. Columns must
+/// be [Expr.Slot]s and subqueries [Expr.SubPlan]s.
 public final class Evaluators {
 
     private static final Evaluator TRUE = new ConstantEvaluator(true);
@@ -19,7 +19,7 @@ public final class Evaluators {
         return new ExpressionCompiler(execution).compile(expression);
     }
 
-    /// A condition that may be left out, which is true.
+    /// Compiles an optional condition; a missing one is true.
     public static Evaluator condition(@Nullable Expr expression, Execution execution) {
         return expression == null ? TRUE : compile(expression, execution);
     }
@@ -28,12 +28,12 @@ public final class Evaluators {
         return new ExpressionCompiler(execution).compile(expressions);
     }
 
-    /// A call that may return a set; one that does not gives one row.
+    /// Compiles a call that may return a set. Any other expression yields one row.
     public static SetEvaluator compileSet(Expr expression, Execution execution) {
         return compileSet(expression, List.of(), execution);
     }
 
-    /// @param columns of the rows that are wanted; empty if the query does not say
+    /// @param columns the query's column definition list, or empty
     public static SetEvaluator compileSet(
             Expr expression, List<RowColumn> columns, Execution execution) {
         return CallEvaluators.set(expression, new ExpressionCompiler(execution, columns));

@@ -13,21 +13,23 @@ import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compiles one expression: chooses the family of each node, and knows what stands around it.
+/// Compiles one expression: dispatches on the kind of each node, and tracks the placeholders of
+/// enclosing nodes.
 final class ExpressionCompiler {
 
     final Execution execution;
 
-    /// What a function that answers a record shall answer; empty if the query does not say.
+    /// The columns that a function returning `record` must produce; empty if the query does not
+    /// say.
     private final List<RowColumn> rowColumns;
 
-    /// What [Expr.CaseValue] means here.
+    /// The value that [Expr.CaseValue] currently stands for.
     private @Nullable PlaceholderEvaluator caseValue;
 
-    /// What VALUE means in the check of a domain.
+    /// The value of VALUE in a domain's check.
     private @Nullable PlaceholderEvaluator domainValue;
 
-    /// The present row of the subquery that is compared here, as an `Object[]`.
+    /// The current row of the subquery being compared, as an `Object[]`.
     private @Nullable PlaceholderEvaluator subqueryRow;
 
     ExpressionCompiler(Execution execution) {
@@ -117,7 +119,7 @@ final class ExpressionCompiler {
         }
     }
 
-    /// Compiles the comparison with a subquery, whose present row is in `cell`.
+    /// Compiles the comparison with a subquery, whose current row is in `cell`.
     Evaluator compileTest(PlaceholderEvaluator cell, Expr test) {
         var outer = subqueryRow;
         subqueryRow = cell;
@@ -132,7 +134,7 @@ final class ExpressionCompiler {
         return execution.type(oid);
     }
 
-    /// What a domain is made of; any other type is itself.
+    /// Returns a domain's base type, or any other type itself.
     PgType baseType(int oid) {
         var type = type(oid);
         while (type.kind() == TypeKind.DOMAIN) {
@@ -165,7 +167,8 @@ final class ExpressionCompiler {
         return (_, _) -> row.content instanceof Object[] columns ? columns[-1 - number] : null;
     }
 
-    /// The first argument says by a bit each which keys are not grouped; the others choose bits.
+    /// Compiles GROUPING(…). The first argument has a bit for each ungrouped key; the others select
+    /// bits.
     private Evaluator grouping(Expr.Grouping grouping) {
         var arguments = compile(grouping.arguments());
         return (left, right) -> {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `x IN (select …)`, and `(x, y) IN (select …)`, by a table of all rows of the subquery.
+/// Evaluates `x IN (select …)` and `(x, y) IN (select …)` by a hash table of the subquery's rows.
 final class HashedSubPlan implements Evaluator {
 
     private final SubPlanRows rows;
@@ -20,7 +20,7 @@ final class HashedSubPlan implements Evaluator {
     private final int[] columns;
     private final KeyTable table;
 
-    /// Rows with a null in them, which can leave the answer open.
+    /// The rows that contain a NULL, which can make the result NULL.
     private final KeyTable withNulls;
 
     private final @Nullable Object[] key;
@@ -53,7 +53,7 @@ final class HashedSubPlan implements Evaluator {
                 : new ComparedSubPlan(subPlan, compiler);
     }
 
-    /// Takes a test apart; false if it is no conjunction of hashable equalities.
+    /// Splits a test into pairs. Returns false unless it is a conjunction of hashable equalities.
     private static boolean split(@Nullable Expr test, List<Pair> pairs) {
         return switch (test) {
             case Expr.Bool(var kind, var parts, _) when kind == Expr.BoolKind.AND -> {
@@ -79,7 +79,7 @@ final class HashedSubPlan implements Evaluator {
         };
     }
 
-    /// Which column of the subquery this is, or -1.
+    /// Returns the subquery's column that the expression is, or -1.
     private static int column(Expr expression) {
         return switch (expression) {
             case Expr.Param p when p.isExecution() && p.number() < 0 -> -1 - p.number();

@@ -5,7 +5,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import org.jspecify.annotations.Nullable;
 
-/// Addition, subtraction and multiplication of whole numbers. The `Long` ones take any two sizes.
+/// Addition, subtraction and multiplication of integers. The `Long` variants accept operands of any
+/// two sizes.
 final class IntegerArithmetic {
 
     private IntegerArithmetic() {}
@@ -50,7 +51,7 @@ final class IntegerArithmetic {
             long p = x.longValue();
             long q = y.longValue();
             long sum = p + q;
-            // It left the range if both operands have the sign that the sum has not.
+            // The sum overflowed if its sign differs from that of both operands.
             if (((p ^ sum) & (q ^ sum)) < 0) {
                 throw outOfRange("bigint");
             }

@@ -6,13 +6,13 @@ import dev.mainstay.sql.type.Json;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Values inside of a jsonb by their path. A step is a key of an object or a place in an array,
+/// Reads and replaces values in a jsonb by path. A step is an object key or an array index, counted
 /// from 0, or from -1 backwards.
 final class JsonAccess {
 
     private JsonAccess() {}
 
-    /// Null where there is nothing.
+    /// Returns the value at the path, or null.
     static @Nullable Json get(Json json, String @Nullable [] path) {
         if (path == null) {
             return null;
@@ -37,8 +37,8 @@ final class JsonAccess {
         if (number == null) {
             return null;
         }
-        int place = number < 0 ? number + array.size() : number;
-        return place >= 0 && place < array.size() ? array.elements()[place] : null;
+        int position = number < 0 ? number + array.size() : number;
+        return position >= 0 && position < array.size() ? array.elements()[position] : null;
     }
 
     private static @Nullable Integer number(String step) {
@@ -49,8 +49,8 @@ final class JsonAccess {
         }
     }
 
-    /// The same value with another one at the end of the path, where missing containers are made
-    /// and arrays are filled up with nulls.
+    /// Returns a copy with `value` at the path. Missing containers are created, and arrays are
+    /// padded with nulls.
     static Json with(Json json, String[] path, Json value) {
         return with(json, path, 0, value);
     }
@@ -78,14 +78,14 @@ final class JsonAccess {
             values[index] = with(values[index], path, level + 1, value);
             return new Json.Members(members.keys(), values);
         }
-        int place = -1 - index;
+        int position = -1 - index;
         int size = members.size();
         var keys = Arrays.copyOf(members.keys(), size + 1);
         var values = Arrays.copyOf(members.values(), size + 1);
-        System.arraycopy(members.keys(), place, keys, place + 1, size - place);
-        System.arraycopy(members.values(), place, values, place + 1, size - place);
-        keys[place] = path[level];
-        values[place] = made(path, level + 1, value);
+        System.arraycopy(members.keys(), position, keys, position + 1, size - position);
+        System.arraycopy(members.values(), position, values, position + 1, size - position);
+        keys[position] = path[level];
+        values[position] = buildPath(path, level + 1, value);
         return new Json.Members(keys, values);
     }
 
@@ -101,41 +101,41 @@ final class JsonAccess {
                             + "\"");
         }
         int size = array.size();
-        int place = number < 0 ? number + size : number;
-        if (place < 0) {
+        int position = number < 0 ? number + size : number;
+        if (position < 0) {
             throw new SqlException(
                     SqlState.INVALID_PARAMETER_VALUE,
                     "path element at position " + (level + 1) + " is out of range: " + number);
         }
-        if (place < size) {
+        if (position < size) {
             var elements = array.elements().clone();
-            elements[place] = with(elements[place], path, level + 1, value);
+            elements[position] = with(elements[position], path, level + 1, value);
             return new Json.Array(elements);
         }
-        return filled(array, place, made(path, level + 1, value));
+        return filled(array, position, buildPath(path, level + 1, value));
     }
 
-    /// What has to be made for the rest of a path that leads into nothing.
-    private static Json made(String[] path, int level, Json value) {
+    /// Builds the containers for the rest of a path that does not exist yet.
+    private static Json buildPath(String[] path, int level, Json value) {
         if (level == path.length) {
             return value;
         }
-        var inner = made(path, level + 1, value);
+        var inner = buildPath(path, level + 1, value);
         var number = number(path[level]);
         return number == null
                 ? new Json.Members(new String[] {path[level]}, new Json[] {inner})
                 : filled(Json.Array.EMPTY, Math.max(0, number), inner);
     }
 
-    private static Json filled(Json.Array array, int place, Json value) {
-        if (place > ArrayAssignment.MAX_LENGTH) {
+    private static Json filled(Json.Array array, int position, Json value) {
+        if (position > ArrayAssignment.MAX_LENGTH) {
             throw new SqlException(
                     SqlState.PROGRAM_LIMIT_EXCEEDED,
                     "total size of jsonb array elements exceeds the maximum of 268435455 bytes");
         }
-        var elements = Arrays.copyOf(array.elements(), place + 1);
-        Arrays.fill(elements, array.size(), place, Json.Null.VALUE);
-        elements[place] = value;
+        var elements = Arrays.copyOf(array.elements(), position + 1);
+        Arrays.fill(elements, array.size(), position, Json.Null.VALUE);
+        elements[position] = value;
         return new Json.Array(elements);
     }
 }

@@ -7,7 +7,7 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Json;
 import org.jspecify.annotations.Nullable;
 
-/// Subscripts of jsonb: `j['a'][2]`, which are a path.
+/// Compiles subscripts of jsonb, such as `j['a'][2]`.
 final class JsonSubscriptEvaluators {
 
     private JsonSubscriptEvaluators() {}
@@ -50,7 +50,7 @@ final class JsonSubscriptEvaluators {
         };
     }
 
-    /// The path as text; null if one of its steps is NULL.
+    /// Evaluates the path as texts. Returns null if a step is NULL.
     private static String @Nullable [] steps(
             Evaluator[] path, @Nullable Object[] left, @Nullable Object[] right) {
         var steps = new String[path.length];

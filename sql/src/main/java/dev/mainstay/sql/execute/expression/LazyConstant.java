@@ -3,8 +3,8 @@ package dev.mainstay.sql.execute.expression;
 import dev.mainstay.sql.execute.Evaluator;
 import org.jspecify.annotations.Nullable;
 
-/// An expression over constants, computed when it is first needed: not before, because it may fail
-/// in a branch that is never reached.
+/// A constant expression that is evaluated on first use, and not before, because it may fail in a
+/// branch that is never reached.
 final class LazyConstant implements Evaluator {
 
     private final Evaluator expression;

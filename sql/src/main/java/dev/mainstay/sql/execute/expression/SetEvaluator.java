@@ -7,6 +7,6 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface SetEvaluator {
 
-    /// The values in their order, computed as they are asked for.
+    /// Returns the set's values, which are computed on demand.
     Iterator<@Nullable Object> values(@Nullable Object[] left, @Nullable Object[] right);
 }

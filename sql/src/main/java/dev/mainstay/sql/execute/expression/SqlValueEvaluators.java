@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `current_date`, `current_user` and their like: functions that are called without parentheses.
-/// Their values stay the same for the whole statement.
+/// Compiles the functions that are called without parentheses, such as `current_date` and
+/// `current_user`. Their values stay the same for the whole statement.
 final class SqlValueEvaluators {
 
     private SqlValueEvaluators() {}
@@ -53,7 +53,7 @@ final class SqlValueEvaluators {
         };
     }
 
-    /// The time of now in another type, rounded to the precision that was asked for.
+    /// Converts the current time to another type, rounded to the requested precision.
     private static Evaluator scaled(
             Execution execution, String source, String scale, Expr.SqlValue value) {
         var exact = time(execution, source, value.type());

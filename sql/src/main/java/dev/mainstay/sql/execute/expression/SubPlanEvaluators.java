@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Subqueries in expressions.
+/// Compiles subqueries in expressions. PostgreSQL's counterpart is `nodeSubplan.c`.
 final class SubPlanEvaluators {
 
     private SubPlanEvaluators() {}

@@ -6,7 +6,7 @@ import dev.mainstay.sql.query.Expr;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// One value made of all rows of a subquery, kept until it is stale.
+/// A value computed from the rows of a subquery, and cached until it is stale.
 final class SubPlanResult implements Evaluator {
 
     private final SubPlanRows rows;

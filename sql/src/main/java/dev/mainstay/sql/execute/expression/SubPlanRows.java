@@ -24,12 +24,13 @@ final class SubPlanRows {
         this.arguments = compiler.compile(subPlan.arguments());
     }
 
-    /// Sets the parameters. Answers whether what the last run gave no longer holds.
+    /// Sets the subquery's parameters, and returns whether its last result is stale.
     boolean isStale(@Nullable Object[] left, @Nullable Object[] right) {
         for (int i = 0; i < arguments.length; i++) {
             int parameter = subPlan.parameters().get(i);
             var value = arguments[i].value(left, right);
-            // Else a step inside would give again what it has kept, such as an order by chance.
+            // A volatile subquery always gets its parameters set, or a step inside would reuse
+            // cached rows, such as a random order.
             if (subPlan.isVolatile()
                     || !ValueIdentity.isSame(value, execution.parameter(parameter))) {
                 execution.setParameter(parameter, value);
@@ -41,12 +42,12 @@ final class SubPlanRows {
         if (dependencies == null) {
             dependencies = new PlanDependencies(execution.subPlan(subPlan.plan()), execution);
         }
-        // Without parameters it runs once, whatever it calls.
+        // A subquery without parameters runs once, even if it is volatile.
         return (arguments.length > 0 || !dependencies.isEmpty())
                 && (subPlan.isVolatile() || dependencies.haveChangedSince(clock));
     }
 
-    /// The rows from the first on.
+    /// Opens or rewinds the subquery.
     Rows begin() {
         clock = execution.clock();
         if (rows == null) {

@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Subscripts of arrays, read and assigned to; those of jsonb go to [JsonSubscriptEvaluators].
+/// Compiles reads and assignments of array subscripts. [JsonSubscriptEvaluators] handles jsonb.
 final class SubscriptEvaluators {
 
     private SubscriptEvaluators() {}
@@ -50,7 +50,7 @@ final class SubscriptEvaluators {
         };
     }
 
-    /// The values of subscripts, all given; null if one is NULL.
+    /// Evaluates the subscripts of an element. Returns null if one is NULL.
     private static int @Nullable [] places(
             @Nullable Evaluator[] subscripts, @Nullable Object[] left, @Nullable Object[] right) {
         var places = new int[subscripts.length];
@@ -64,7 +64,8 @@ final class SubscriptEvaluators {
         return places;
     }
 
-    /// As [#places], but those that are left out stay null in an array that is never null itself.
+    /// Evaluates the bounds of a slice; an omitted bound is a null element. Returns null if a bound
+    /// is NULL.
     private static @Nullable Integer @Nullable [] slicePlaces(
             @Nullable Evaluator[] subscripts, @Nullable Object[] left, @Nullable Object[] right) {
         @Nullable Integer[] places = new @Nullable Integer[subscripts.length];
@@ -139,7 +140,7 @@ final class SubscriptEvaluators {
         };
     }
 
-    /// The assigned value, in which [Expr.CaseValue] is what stood there before.
+    /// Compiles the assigned value, in which [Expr.CaseValue] is the old value.
     private static Evaluator value(
             Expr.Subscript subscript, PlaceholderEvaluator old, ExpressionCompiler compiler) {
         var value = subscript.value();

@@ -1,5 +1,17 @@
-/// Expressions compiled to closures: [Evaluators] chooses one for each node of an `Expr`, so that
-/// nothing is looked up or decided again for each row.
+/// Compiles expressions to closures, so that nothing is looked up or decided again for each row.
+/// Start at [Evaluators]; [ExpressionCompiler] dispatches on the kind of node.
+///
+/// - Leaves: [ColumnEvaluator], [ConstantEvaluator], [LazyConstant], [PlaceholderEvaluator],
+///   [SqlValueEvaluators].
+/// - Calls: [CallEvaluators], [SetEvaluator], [FastOperators], [ComparisonEvaluators],
+///   [IntegerArithmetic].
+/// - Logic: [BooleanEvaluators], [ConditionalEvaluators].
+/// - Conversions: [ConversionEvaluators], [DomainCheck], [DomainGuard].
+/// - Arrays, rows and jsonb: [ArrayAndRowEvaluators], [ArrayComparison], [SubscriptEvaluators],
+///   [ArrayAccess], [ArrayAssignment], [JsonSubscriptEvaluators], [JsonAccess].
+/// - Subqueries: [SubPlanEvaluators], [SubPlanRows], [SubPlanResult], [ComparedSubPlan],
+///   [HashedSubPlan].
+/// - For the planner: [ConstantFolding].
 @NullMarked
 package dev.mainstay.sql.execute.expression;
 

@@ -14,10 +14,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Finds aggregates and what PostgreSQL's catalog says of them.
+/// Finds the implementation of an aggregate, and its properties in `pg_aggregate`.
 final class AggregateLookup {
 
-    /// Those whose transition function never sees a null.
+    /// The aggregates with a strict transition function, which never receives a NULL.
     private static final Set<Integer> STRICT = strict();
 
     private AggregateLookup() {}

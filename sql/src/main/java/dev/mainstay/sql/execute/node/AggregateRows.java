@@ -7,7 +7,8 @@ import dev.mainstay.sql.function.Aggregate;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// Groups of an input that comes in their order, or the one group of all rows.
+/// Aggregates an input that is sorted by the group keys, or all rows as one group. PostgreSQL's
+/// counterpart is `nodeAgg.c`.
 final class AggregateRows implements Rows {
 
     private final Execution execution;
@@ -15,7 +16,7 @@ final class AggregateRows implements Rows {
     private final Rows input;
     private final @Nullable Object[] nothing;
 
-    /// The keys of the present group, and its aggregates; null before the first row.
+    /// The keys of the current group, or null before the first row.
     private @Nullable Object @Nullable [] group;
 
     private Aggregate.State[] states = {};

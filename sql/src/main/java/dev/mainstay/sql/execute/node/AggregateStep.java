@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One aggregate's call, compiled. Makes the state of each group and shows it the group's rows.
+/// One compiled aggregate call. It creates each group's state and feeds it the group's rows.
 final class AggregateStep {
 
     private final Execution execution;
@@ -20,7 +20,7 @@ final class AggregateStep {
     private final CallSite call;
     private final Evaluator filter;
 
-    /// The arguments, then what they are sorted by.
+    /// The arguments, then the sort keys.
     private final Evaluator[] values;
 
     private final @Nullable Object[] row;
@@ -53,7 +53,8 @@ final class AggregateStep {
         isTracked = result.length() < 0 || !order.isEmpty();
     }
 
-    /// By ORDER BY, then, with DISTINCT, by the arguments, so that equal ones are neighbours.
+    /// Returns the sort keys: ORDER BY and then, with DISTINCT, the arguments, so that duplicates
+    /// are adjacent.
     private List<RowOrder.Key> order(Expr.AggregateCall of) {
         var keys = new ArrayList<RowOrder.Key>();
         for (int i = 0; i < of.order().size(); i++) {
@@ -71,13 +72,13 @@ final class AggregateStep {
         return keys;
     }
 
-    /// Whether states grow with their rows.
+    /// Returns whether a state can grow with its rows, so that its size must be tracked.
     boolean isTracked() {
         return isTracked;
     }
 
-    /// @param first the group's first row, which direct arguments see
-    /// @param limit bytes for rows that are sorted
+    /// @param first the group's first row, from which direct arguments are computed
+    /// @param limit the heap bytes for sorting the group's rows
     Aggregate.State begin(@Nullable Object[] first, long limit) {
         if (isHypothetical) {
             return new HypotheticalState(function, call, directValues(first), order);
@@ -105,12 +106,13 @@ final class AggregateStep {
         }
     }
 
-    /// Takes a row out again; false if the aggregate cannot.
+    /// Removes a row from the state. Returns false if the aggregate cannot do that.
     boolean remove(Aggregate.State state, @Nullable Object[] input) {
         return !evaluate(input) || state.remove(row);
     }
 
-    /// Computes what the aggregate sees of a row; false if it does not see it at all.
+    /// Computes the aggregate's arguments for a row. Returns false if FILTER or a NULL argument
+    /// skips the row.
     private boolean evaluate(@Nullable Object[] input) {
         if (!filter.isTrue(input, Evaluator.NO_ROW)) {
             return false;

@@ -4,7 +4,7 @@ import dev.mainstay.sql.execute.Rows;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of several inputs, one after the other.
+/// Produces the rows of several inputs, one input after the other.
 final class AppendRows implements Rows {
 
     private final List<Rows> inputs;

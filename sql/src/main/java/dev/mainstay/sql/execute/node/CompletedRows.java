@@ -35,7 +35,7 @@ final class CompletedRows implements Rows {
         this.writingCtes = writingCtes;
         this.execution = execution;
         if (!writingCtes.isEmpty()) {
-            execution.holdBack();
+            execution.deferActions();
         }
     }
 
@@ -65,7 +65,7 @@ final class CompletedRows implements Rows {
         for (int plan : writingCtes.reversed()) {
             CteRows.kept(plan, execution).finish();
         }
-        execution.settle();
+        execution.runDeferredActions();
         root.close();
         emptyRows = count;
         reader = store == null ? null : store.read();

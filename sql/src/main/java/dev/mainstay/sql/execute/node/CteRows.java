@@ -6,10 +6,10 @@ import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// One reader of a common table expression, which runs once for all of them.
+/// One reader of a common table expression, which runs once for all its readers.
 final class CteRows implements Rows {
 
-    /// Under which the statement's readers of one plan find each other.
+    /// The key under which the readers of one CTE share its rows.
     private record Key(int plan) {}
 
     private final SharedRows kept;

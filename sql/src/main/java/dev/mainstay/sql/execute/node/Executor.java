@@ -7,13 +7,14 @@ import dev.mainstay.sql.plan.tree.Plan;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Opens plans.
+/// Opens a plan as a tree of executor nodes, like PostgreSQL's `ExecInitNode`. The nodes for stored
+/// tables come from `TableAccess`.
 public final class Executor {
 
     private Executor() {}
 
-    /// The rows that a statement gives; nothing is done before the first is asked for. Close them,
-    /// then the execution. A statement that writes runs to its end before it gives a row.
+    /// Returns the statement's rows; nothing runs before the first is requested. Close them, then
+    /// the execution. A statement that writes runs to its end before it returns a row.
     public static Rows open(Plan.Statement statement, Execution execution) {
         execution.begin(statement, Executor::open);
         var writing = new ArrayList<Integer>();
@@ -28,7 +29,7 @@ public final class Executor {
     }
 
     private static Rows open(Plan plan, Execution execution) {
-        StepStatistics actual = execution.actual(plan);
+        StepStatistics actual = execution.statistics(plan);
         var rows = step(plan, execution);
         return actual == null ? rows : new MeasuredRows(rows, actual);
     }
@@ -47,7 +48,7 @@ public final class Executor {
             case Plan.Result result -> new ResultRows(result, execution);
             case Plan.Project project -> new ProjectRows(project, execution);
             case Plan.ProjectSet project -> new ProjectSetRows(project, execution);
-            case Plan.OneTimeFilter gate -> new GateRows(gate, execution);
+            case Plan.OneTimeFilter gate -> new OneTimeFilterRows(gate, execution);
             case Plan.Filter filter -> new FilterRows(filter, execution);
             case Plan.NestedLoop _, Plan.HashJoin _ -> join(plan, execution);
             case Plan.Sort sort -> new SortRows(sort, execution);

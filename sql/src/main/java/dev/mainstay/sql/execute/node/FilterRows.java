@@ -8,7 +8,7 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// The input's rows for which a condition holds.
+/// Passes the input rows for which a condition is true.
 final class FilterRows implements Rows {
 
     private final Execution execution;
@@ -20,7 +20,7 @@ final class FilterRows implements Rows {
         this.execution = execution;
         input = execution.open(filter.input());
         condition = Evaluators.compile(filter.condition(), execution);
-        actual = execution.actual(filter);
+        actual = execution.statistics(filter);
     }
 
     @Override

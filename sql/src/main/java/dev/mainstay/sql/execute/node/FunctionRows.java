@@ -22,7 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Functions in FROM, side by side: shorter ones are continued with NULL.
+/// Runs the functions of a FROM item side by side, and pads shorter results with NULLs.
 final class FunctionRows implements Rows {
 
     private final Execution execution;
@@ -32,8 +32,8 @@ final class FunctionRows implements Rows {
     private final @Nullable Object[] output;
     private final List<Iterator<@Nullable Object>> open = new ArrayList<>();
 
-    /// By call, the columns that each of its rows must be checked against; else null.
-    private final List<@Nullable List<RowColumn>> promised = new ArrayList<>();
+    /// For each call, the columns that its rows must be checked against, or null.
+    private final List<@Nullable List<RowColumn>> expectedColumns = new ArrayList<>();
 
     private long ordinal;
 
@@ -47,7 +47,7 @@ final class FunctionRows implements Rows {
             widths[i] = scan.widths().get(i);
             var columns = columns(scan, column, widths[i]);
             calls[i] = Evaluators.compileSet(scan.calls().get(i), columns, execution);
-            promised.add(givesAnyRow(scan.calls().get(i)) ? columns : null);
+            expectedColumns.add(needsRowCheck(scan.calls().get(i)) ? columns : null);
             column += widths[i];
         }
         hasOrdinality = scan.hasOrdinality();
@@ -76,7 +76,7 @@ final class FunctionRows implements Rows {
             boolean hasNext = set.hasNext();
             hasRow |= hasNext;
             var value = hasNext ? set.next() : null;
-            var columns = promised.get(i);
+            var columns = expectedColumns.get(i);
             if (columns != null && value instanceof PgRecord row) {
                 check(row, columns);
             }
@@ -92,10 +92,10 @@ final class FunctionRows implements Rows {
         return output;
     }
 
-    /// Whether the call hands on rows of its arguments, as `unnest` does: only the query's column
-    /// definition list says what they hold. A function that is declared to return `record` makes
-    /// its rows from that list.
-    private static boolean givesAnyRow(Expr call) {
+    /// Returns whether the call passes on rows from its arguments, as `unnest` does, so that they
+    /// may not match the query's column definition list. A function that is declared to return
+    /// `record` builds its rows from that list.
+    private static boolean needsRowCheck(Expr call) {
         if (call.type() != Oids.RECORD) {
             return false;
         }
@@ -125,7 +125,7 @@ final class FunctionRows implements Rows {
         }
     }
 
-    /// One type for all whose values can stand for each other without a conversion.
+    /// Returns the same oid for all types whose values are interchangeable without a conversion.
     private int plain(PgType type) {
         if (type.kind() == TypeKind.DOMAIN) {
             return plain(execution.type(type.base()));
@@ -147,7 +147,7 @@ final class FunctionRows implements Rows {
         ordinal = 0;
     }
 
-    /// A row becomes columns; a missing one nulls.
+    /// Spreads a function's value over its output columns, and pads them with NULLs.
     private void spread(@Nullable Object value, int at, int width) {
         if (value instanceof PgRecord row) {
             int present = Math.min(width, row.fields().length);

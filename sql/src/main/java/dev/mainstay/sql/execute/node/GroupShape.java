@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// What rows are grouped by and what is computed of each group: shared by all ways of grouping.
+/// The compiled keys, grouping sets and aggregates of a grouping step. Sorted and hashed grouping
+/// both use it.
 final class GroupShape {
 
     final Execution execution;
@@ -20,7 +21,7 @@ final class GroupShape {
     final Evaluator[] keys;
     final AggregateStep[] steps;
 
-    /// One a key, null for a key that depends on the others.
+    /// The equality of each key; null for a key that depends on the others.
     final @Nullable HashableEquality[] equalities;
 
     final List<List<Integer>> sets;
@@ -46,7 +47,8 @@ final class GroupShape {
                         : plan.sets();
     }
 
-    /// The aggregates for one grouping set. Direct arguments see keys that are not grouped as null.
+    /// Returns the aggregates for one grouping set. Their direct arguments read ungrouped keys as
+    /// NULL.
     AggregateStep[] steps(List<Integer> set) {
         var changed = steps.clone();
         for (int i = 0; i < steps.length; i++) {
@@ -66,7 +68,7 @@ final class GroupShape {
                 : ExprTree.map(expression, child -> without(child, set));
     }
 
-    /// @param first a row of the group, or one of nulls where it has none
+    /// @param first a row of the group, or a row of NULLs if the group is empty
     Aggregate.State[] begin(@Nullable Object[] first, long limit) {
         return begin(steps, first, limit);
     }
@@ -85,18 +87,18 @@ final class GroupShape {
         }
     }
 
-    /// The row of a group.
+    /// Builds a group's output row.
     ///
-    /// @param keyValues one a key, null for those that are not grouped
-    /// @param open a bit for each of these
-    @Nullable Object[] row(@Nullable Object[] keyValues, Aggregate.State[] states, long open) {
+    /// @param keyValues a value for each key, null for the ungrouped ones
+    /// @param ungrouped a bit for each ungrouped key
+    @Nullable Object[] row(@Nullable Object[] keyValues, Aggregate.State[] states, long ungrouped) {
         @Nullable Object[] row = new @Nullable Object[width];
         System.arraycopy(keyValues, 0, row, 0, keys.length);
         for (int i = 0; i < states.length; i++) {
             row[keys.length + i] = states[i].result();
         }
         if (sets.size() > 1) {
-            row[width - 1] = open;
+            row[width - 1] = ungrouped;
         }
         return row;
     }

@@ -10,13 +10,13 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Groups of an input in any order, for one or several grouping sets.
+/// Aggregates an unsorted input by hashing, for one or several grouping sets.
 final class HashAggregateRows implements Rows {
 
-    /// Rows of groups that had no room in a table before.
-    private record Rest(SpillFile rows, List<Integer> set, int level) {}
+    /// Spilled rows, whose groups did not fit into an earlier hash table.
+    private record Spilled(SpillFile rows, List<Integer> set, int level) {}
 
-    /// One grouping set whose rows have been added up.
+    /// The aggregated groups of one grouping set.
     private record Filled(HashGroups groups, List<Integer> set) {}
 
     private final Execution execution;
@@ -24,7 +24,7 @@ final class HashAggregateRows implements Rows {
     private final Rows input;
     private final @Nullable Object[] nothing;
     private final Deque<Filled> filled = new ArrayDeque<>();
-    private final Deque<Rest> rest = new ArrayDeque<>();
+    private final Deque<Spilled> rest = new ArrayDeque<>();
     private boolean hasBegun;
 
     HashAggregateRows(Plan.Aggregate plan, GroupShape shape, Execution execution) {
@@ -45,8 +45,8 @@ final class HashAggregateRows implements Rows {
             filled.forEach(one -> one.groups().beginEmpty(nothing));
         }
         while (true) {
-            var present = filled.peek();
-            if (present == null) {
+            var current = filled.peek();
+            if (current == null) {
                 var more = rest.poll();
                 if (more == null) {
                     return null;
@@ -56,11 +56,11 @@ final class HashAggregateRows implements Rows {
                 more.rows().close();
                 continue;
             }
-            var row = present.groups().next();
+            var row = current.groups().next();
             if (row != null) {
                 return row;
             }
-            end(present);
+            end(current);
         }
     }
 
@@ -77,11 +77,11 @@ final class HashAggregateRows implements Rows {
 
     private void end(Filled done) {
         filled.remove();
-        var aside = done.groups().aside();
+        var aside = done.groups().spilled();
         for (int i = 0; aside != null && i < HashPartitions.count(); i++) {
             var rows = aside.take(i);
             if (rows != null) {
-                rest.push(new Rest(rows, done.set(), done.groups().level() + 1));
+                rest.push(new Spilled(rows, done.set(), done.groups().level() + 1));
             }
         }
         done.groups().close();

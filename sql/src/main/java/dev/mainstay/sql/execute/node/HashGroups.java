@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The groups of one grouping set, by a hash table. When it is full, rows of groups that it does
-/// not have are put aside in files.
+/// The hash table of one grouping set. Once it is full, the rows of new groups are spilled to
+/// files.
 final class HashGroups {
 
     private static final int BYTES_PER_GROUP = 48;
@@ -22,11 +22,11 @@ final class HashGroups {
     private final GroupShape shape;
     private final AggregateStep[] steps;
 
-    /// The keys that tell groups apart; those that depend on others come from a group's first row.
+    /// The keys that distinguish groups. Keys that depend on them come from a group's first row.
     private final int[] compared;
 
     private final int[] dependent;
-    private final long open;
+    private final long ungrouped;
     private final int level;
     private final long limit;
     private final WorkArea area;
@@ -36,8 +36,8 @@ final class HashGroups {
     private final @Nullable Object[] key;
     private final boolean[] isTracked;
     private long stateBytes;
-    private @Nullable HashPartitions aside;
-    private int given;
+    private @Nullable HashPartitions spilled;
+    private int returned;
 
     HashGroups(GroupShape shape, List<Integer> set, int level) {
         this.shape = shape;
@@ -54,7 +54,7 @@ final class HashGroups {
         for (int i = 0; i < shape.keys.length; i++) {
             missing |= set.contains(i) ? 0 : 1L << i;
         }
-        open = missing;
+        ungrouped = missing;
         key = new @Nullable Object[compared.length];
         var equalities = new HashableEquality[compared.length];
         for (int i = 0; i < compared.length; i++) {
@@ -77,25 +77,26 @@ final class HashGroups {
         int group = table.find(key, hash);
         if (group < 0) {
             if (isFull()) {
-                if (aside == null) {
-                    aside = new HashPartitions(level);
+                if (spilled == null) {
+                    spilled = new HashPartitions(level);
                 }
-                aside.add(hash, row);
+                spilled.add(hash, row);
                 return;
             }
             group = begin(hash, keys, row);
         }
-        var present = states.get(group);
-        for (int i = 0; i < present.length; i++) {
-            long before = isTracked[i] ? present[i].bytes() : 0;
-            steps[i].add(present[i], row);
+        var groupStates = states.get(group);
+        for (int i = 0; i < groupStates.length; i++) {
+            long before = isTracked[i] ? groupStates[i].bytes() : 0;
+            steps[i].add(groupStates[i], row);
             if (isTracked[i]) {
-                grow(present[i].bytes() - before);
+                grow(groupStates[i].bytes() - before);
             }
         }
     }
 
-    /// A group that exists takes what it needs, up to the bound for the whole statement.
+    /// Accounts for a group's growth. An existing group cannot spill, so only the statement's
+    /// ceiling limits it.
     private void grow(long bytes) {
         stateBytes += bytes;
         shape.execution.memory().reserve(bytes);
@@ -105,7 +106,7 @@ final class HashGroups {
         return level < HashPartitions.MAX_LEVEL && area.isExceededBy(table.bytes() + stateBytes);
     }
 
-    /// A set without keys has its one group even where there are no rows.
+    /// Adds the one group that a set without keys has even if there are no rows.
     void beginEmpty(@Nullable Object[] nothing) {
         if (compared.length == 0 && table.size() == 0) {
             begin(table.hash(key), new @Nullable Object[shape.keys.length], nothing);
@@ -129,26 +130,26 @@ final class HashGroups {
         return group;
     }
 
-    /// The next group's row, or null.
+    /// Returns the next group's row, or null.
     @Nullable Object @Nullable [] next() {
-        if (given == table.size()) {
+        if (returned == table.size()) {
             return null;
         }
         @Nullable Object[] values = new @Nullable Object[shape.keys.length];
-        var found = table.key(given);
+        var found = table.key(returned);
         for (int i = 0; i < compared.length; i++) {
             values[compared[i]] = found[i];
         }
-        var rest = dependentValues.get(given);
+        var rest = dependentValues.get(returned);
         for (int i = 0; i < dependent.length; i++) {
             values[dependent[i]] = rest[i];
         }
-        return shape.row(values, states.get(given++), open);
+        return shape.row(values, states.get(returned++), ungrouped);
     }
 
-    /// The rows that were put aside, or null if all found room.
-    @Nullable HashPartitions aside() {
-        return aside;
+    /// Returns the spilled rows, or null if all groups fitted.
+    @Nullable HashPartitions spilled() {
+        return spilled;
     }
 
     int level() {
@@ -158,8 +159,8 @@ final class HashGroups {
     void close() {
         shape.execution.memory().release(stateBytes);
         stateBytes = 0;
-        if (aside != null) {
-            aside.close();
+        if (spilled != null) {
+            spilled.close();
         }
     }
 }

@@ -14,16 +14,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// The two sides of a hash join, as one part if the right side fits into memory. Else both are
-/// split into files by the hash of their keys, so that partners stand in files of the same number,
-/// and each pair of files is a part.
+/// Splits a hash join into batches. If the right side fits into memory there is one batch.
+/// Otherwise both sides are spilled to files by the hash of their keys, so that matching rows land
+/// in files of the same number, and each pair of files is a batch.
 final class HashJoinBatches {
 
-    /// As `hash_mem_multiplier`.
+    /// The multiple of `work_mem` that the table may take, like PostgreSQL's `hash_mem_multiplier`.
     private static final int SHARES_OF_WORK = 2;
 
-    /// Two files that wait for their turn; a missing one is empty.
-    private record Part(@Nullable SpillFile left, @Nullable SpillFile right, int level) {}
+    /// A batch that waits for its turn. A null file is empty.
+    private record Batch(@Nullable SpillFile left, @Nullable SpillFile right, int level) {}
 
     private final Execution execution;
     private final RowSource left;
@@ -37,15 +37,15 @@ final class HashJoinBatches {
     private final KeyTable keys;
     private final JoinTable table;
 
-    /// Keys of right rows with a null in them, for NOT IN.
-    private final KeyTable open;
+    /// The keys of right rows that contain a NULL, for NOT IN.
+    private final KeyTable nullKeys;
 
-    private final Deque<Part> waiting = new ArrayDeque<>();
-    private @Nullable Part present;
+    private final Deque<Batch> waiting = new ArrayDeque<>();
+    private @Nullable Batch current;
     private RowSource leftRows = RowSource.NONE;
     private long reserved;
     private boolean hasNull;
-    private boolean isWhole = true;
+    private boolean isSingleBatch = true;
 
     HashJoinBatches(Plan.HashJoin join, Execution execution, RowSource left, RowSource right) {
         this.execution = execution;
@@ -61,47 +61,48 @@ final class HashJoinBatches {
         var equalities = HashableEquality.of(join.equalities());
         keys = new KeyTable(equalities);
         table = new JoinTable(keys);
-        open = new KeyTable(equalities);
+        nullKeys = new KeyTable(equalities);
     }
 
     JoinTable table() {
         return table;
     }
 
-    /// Whether there is one part only, whose table may be used again.
-    boolean isWhole() {
-        return isWhole;
+    /// Returns whether there is only one batch, whose table can be reused after a rewind.
+    boolean isSingleBatch() {
+        return isSingleBatch;
     }
 
     void begin() {
-        isWhole = true;
+        isSingleBatch = true;
         leftRows = left;
         if (!build(right, 0)) {
-            isWhole = false;
+            isSingleBatch = false;
             advance();
         }
     }
 
-    /// Goes on to the next part; false if there is none.
+    /// Loads the next batch. Returns false if there is none.
     boolean advance() {
         while (true) {
-            closePresent();
-            var part = waiting.poll();
-            if (part == null) {
+            closeCurrent();
+            var batch = waiting.poll();
+            if (batch == null) {
                 return false;
             }
-            present = part;
-            leftRows = RowSource.of(part.left());
-            if (build(RowSource.of(part.right()), part.level())) {
+            current = batch;
+            leftRows = RowSource.of(batch.left());
+            if (build(RowSource.of(batch.right()), batch.level())) {
                 return true;
             }
         }
     }
 
-    /// Fills the table. False if the rows were too many and have become parts of their own.
+    /// Fills the hash table. Returns false if the rows did not fit and were split into further
+    /// batches.
     private boolean build(RowSource rows, int level) {
         table.clear();
-        open.clear();
+        nullKeys.clear();
         reserve(0);
         for (var row = rows.next(); row != null; row = rows.next()) {
             execution.checkCancelled();
@@ -111,7 +112,7 @@ final class HashJoinBatches {
             } else if (keepsRight) {
                 table.add(null, row);
             } else if (isNullAware) {
-                open.add(key);
+                nullKeys.add(key);
             }
             if (table.bytes() > execution.memory().work() * SHARES_OF_WORK) {
                 if (level < HashPartitions.MAX_LEVEL && !isNullAware) {
@@ -146,7 +147,7 @@ final class HashJoinBatches {
                 split(row, leftKeys, keepsLeft, lefts);
             }
             for (int i = 0; i < HashPartitions.count(); i++) {
-                waiting.push(new Part(lefts.take(i), rights.take(i), level + 1));
+                waiting.push(new Batch(lefts.take(i), rights.take(i), level + 1));
             }
         }
     }
@@ -159,7 +160,7 @@ final class HashJoinBatches {
         }
     }
 
-    /// Computes the key of a row; answers whether it has a null, so that nothing equals it.
+    /// Computes a row's key, and returns whether it contains a NULL, so that nothing equals it.
     private boolean evaluate(Evaluator[] by, @Nullable Object[] row) {
         hasNull = false;
         for (int i = 0; i < by.length; i++) {
@@ -169,7 +170,7 @@ final class HashJoinBatches {
         return hasNull;
     }
 
-    /// The next left row of this part, whose key is looked up from now on.
+    /// Returns the batch's next left row, and makes its key the one to look up.
     @Nullable Object @Nullable [] nextLeft() {
         var row = leftRows.next();
         if (row != null) {
@@ -178,41 +179,41 @@ final class HashJoinBatches {
         return row;
     }
 
-    /// The first right row whose key equals that of the present left row, or -1.
-    int firstPartner() {
+    /// Returns the first right row whose key equals that of the current left row, or -1.
+    int firstMatch() {
         return hasNull ? -1 : table.first(key);
     }
 
-    /// Whether nulls leave it open if the present left row has a partner, which is enough for NOT
-    /// IN to leave it out.
-    boolean mayHavePartner() {
-        return isNullAware && (open.mayHave(key) || (hasNull && keys.mayHave(key)));
+    /// Returns whether NULLs make it unknown if the current left row has a match. NOT IN drops such
+    /// a row.
+    boolean mayHaveMatch() {
+        return isNullAware && (nullKeys.mayHave(key) || (hasNull && keys.mayHave(key)));
     }
 
     void clear() {
-        closePresent();
-        for (var part : waiting) {
-            close(part);
+        closeCurrent();
+        for (var batch : waiting) {
+            close(batch);
         }
         waiting.clear();
         table.clear();
-        open.clear();
+        nullKeys.clear();
         reserve(0);
     }
 
-    private void closePresent() {
-        if (present != null) {
-            close(present);
-            present = null;
+    private void closeCurrent() {
+        if (current != null) {
+            close(current);
+            current = null;
         }
     }
 
-    private static void close(Part part) {
-        if (part.left() != null) {
-            part.left().close();
+    private static void close(Batch batch) {
+        if (batch.left() != null) {
+            batch.left().close();
         }
-        if (part.right() != null) {
-            part.right().close();
+        if (batch.right() != null) {
+            batch.right().close();
         }
     }
 }

@@ -12,8 +12,8 @@ import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A join that looks up the partners of left rows in a hash table of the right ones. What does not
-/// fit into memory is joined in parts, see [HashJoinBatches].
+/// Looks up each left row in a hash table of the right rows; PostgreSQL's counterpart is
+/// `nodeHashjoin.c`. Input that does not fit into memory is joined in [HashJoinBatches].
 final class HashJoinRows implements Rows {
 
     private final Plan.HashJoin join;
@@ -21,21 +21,21 @@ final class HashJoinRows implements Rows {
     private final JoinKind kind;
     private final Rows left;
     private final Rows right;
-    private final HashJoinBatches parts;
+    private final HashJoinBatches batches;
     private final JoinTable table;
     private final Evaluator condition;
     private final int leftWidth;
     private final @Nullable Object[] output;
     private final @Nullable StepStatistics actual;
 
-    /// The present left row, while its partners are given.
+    /// The current left row, while its matches are produced.
     private @Nullable Object @Nullable [] row;
 
-    private int partner;
+    private int nextMatch;
     private boolean isMatched;
     private boolean hasBegun;
 
-    /// Where the search for right rows without a partner goes on, or -1 while left rows come.
+    /// Where the search for unmatched right rows continues, or -1 while there are left rows.
     private int unmatched = -1;
 
     private @Nullable PlanDependencies dependencies;
@@ -47,12 +47,12 @@ final class HashJoinRows implements Rows {
         kind = join.kind();
         left = execution.open(join.left());
         right = execution.open(join.right());
-        parts = new HashJoinBatches(join, execution, left::next, right::next);
-        table = parts.table();
+        batches = new HashJoinBatches(join, execution, left::next, right::next);
+        table = batches.table();
         condition = Evaluators.condition(join.condition(), execution);
         leftWidth = join.left().width();
         output = new @Nullable Object[join.width()];
-        actual = execution.actual(join);
+        actual = execution.statistics(join);
     }
 
     @Override
@@ -60,19 +60,19 @@ final class HashJoinRows implements Rows {
         if (!hasBegun) {
             hasBegun = true;
             clock = execution.clock();
-            parts.begin();
+            batches.begin();
         }
         while (true) {
             if (unmatched >= 0) {
-                var rest = rest();
-                if (rest != null || !parts.advance()) {
+                var rest = nextUnmatchedRight();
+                if (rest != null || !batches.advance()) {
                     return rest;
                 }
                 unmatched = -1;
             }
             var outer = row == null ? advance() : row;
             if (outer != null) {
-                var found = partner(outer);
+                var found = nextMatch(outer);
                 if (found != null) {
                     return found;
                 }
@@ -80,28 +80,28 @@ final class HashJoinRows implements Rows {
         }
     }
 
-    /// The next left row; without one the unmatched right ones are next.
+    /// Moves to the next left row. After the last one, starts the search for unmatched right rows.
     private @Nullable Object @Nullable [] advance() {
         execution.checkCancelled();
-        var outer = parts.nextLeft();
+        var outer = batches.nextLeft();
         if (outer == null) {
             unmatched = 0;
             return null;
         }
         row = outer;
         isMatched = false;
-        partner = parts.firstPartner();
+        nextMatch = batches.firstMatch();
         if (kind != JoinKind.SEMI && kind != JoinKind.ANTI) {
             System.arraycopy(outer, 0, output, 0, leftWidth);
         }
         return outer;
     }
 
-    /// What the left row gives next, or null if that was all.
-    private @Nullable Object @Nullable [] partner(@Nullable Object[] outer) {
-        while (partner >= 0) {
-            int candidate = partner;
-            partner = table.next(candidate);
+    /// Returns the next output row for this left row, or null if there is none.
+    private @Nullable Object @Nullable [] nextMatch(@Nullable Object[] outer) {
+        while (nextMatch >= 0) {
+            int candidate = nextMatch;
+            nextMatch = table.next(candidate);
             var inner = table.row(candidate);
             if (!condition.isTrue(outer, inner)) {
                 if (actual != null) {
@@ -123,14 +123,14 @@ final class HashJoinRows implements Rows {
             return output;
         }
         row = null;
-        return isMatched ? null : alone(outer);
+        return isMatched ? null : unmatchedLeft(outer);
     }
 
-    /// What a left row without partners gives.
-    private @Nullable Object @Nullable [] alone(@Nullable Object[] outer) {
+    /// Returns the output for a left row without a match, or null.
+    private @Nullable Object @Nullable [] unmatchedLeft(@Nullable Object[] outer) {
         return switch (kind) {
             case INNER, RIGHT, SEMI, SEMI_WITH_PARTNER -> null;
-            case ANTI -> parts.mayHavePartner() ? null : outer;
+            case ANTI -> batches.mayHaveMatch() ? null : outer;
             case LEFT, FULL -> {
                 Arrays.fill(output, leftWidth, output.length, null);
                 yield output;
@@ -138,7 +138,7 @@ final class HashJoinRows implements Rows {
         };
     }
 
-    private @Nullable Object @Nullable [] rest() {
+    private @Nullable Object @Nullable [] nextUnmatchedRight() {
         if (!OuterLoopRows.isFor(kind)) {
             return null;
         }
@@ -163,18 +163,18 @@ final class HashJoinRows implements Rows {
         row = null;
         unmatched = -1;
         left.rewind();
-        if (parts.isWhole() && !dependencies.haveChangedSince(clock)) {
+        if (batches.isSingleBatch() && !dependencies.haveChangedSince(clock)) {
             table.forgetMatches();
         } else {
             right.rewind();
-            parts.clear();
+            batches.clear();
             hasBegun = false;
         }
     }
 
     @Override
     public void close() {
-        parts.clear();
+        batches.clear();
         left.close();
         right.close();
     }

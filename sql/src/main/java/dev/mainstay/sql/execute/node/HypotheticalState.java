@@ -8,8 +8,8 @@ import dev.mainstay.sql.function.CallSite;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `rank`, `dense_rank`, `percent_rank` and `cume_dist` WITHIN GROUP: the place that a row would
-/// have among those of the group. It is enough to count the rows before it.
+/// The state of `rank`, `dense_rank`, `percent_rank` and `cume_dist` WITHIN GROUP. They rank a
+/// hypothetical row within the group, for which counting the rows before it is enough.
 final class HypotheticalState implements Aggregate.State {
 
     static final Aggregate NONE =
@@ -36,7 +36,7 @@ final class HypotheticalState implements Aggregate.State {
         this.function = function;
         columns = direct.length;
         order = new RowOrder(keys);
-        // Rows are the arguments, then the same again as sort keys.
+        // A row holds the arguments, and then the same values as sort keys.
         hypothetical = new @Nullable Object[columns * 2];
         System.arraycopy(direct, 0, hypothetical, 0, columns);
         System.arraycopy(direct, 0, hypothetical, columns, columns);

@@ -17,8 +17,7 @@ import dev.mainstay.sql.type.TimeTz;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Compares a value with another one that is moved by an offset, as PostgreSQL's `in_range`
-/// functions do.
+/// Compares a value with a base plus or minus an offset, like PostgreSQL's `in_range` functions.
 @FunctionalInterface
 interface InRangeComparison {
 
@@ -48,7 +47,7 @@ interface InRangeComparison {
             check(by < 0);
             long from = ((Number) base).longValue();
             long end = isSubtracted ? from - by : from + by;
-            // Beyond the type's range everything is on this side of the end.
+            // The bound overflowed, so every value lies on this side of it.
             if (isSubtracted ? end > from : end < from) {
                 return isSubtracted ? 1 : -1;
             }
@@ -66,7 +65,7 @@ interface InRangeComparison {
                 return Boolean.compare(Double.isNaN(x), Double.isNaN(from));
             }
             double end = isSubtracted ? from - by : from + by;
-            // Infinitely far from an infinity is anywhere.
+            // Infinity minus infinity: every value is in range.
             return Double.isNaN(end) ? 0 : Double.compare(x + 0.0, end + 0.0);
         };
     }
@@ -85,7 +84,7 @@ interface InRangeComparison {
         };
     }
 
-    /// The end does not wrap around midnight, as the type's operators would.
+    /// Computes the bound without wrapping around midnight, which the type's operators would do.
     private static InRangeComparison timeWithZone(boolean isSubtracted, Codec order) {
         return (value, base, offset) -> {
             long by = ((Interval) offset).micros();

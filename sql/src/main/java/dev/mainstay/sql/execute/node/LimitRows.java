@@ -10,7 +10,7 @@ import dev.mainstay.sql.execute.store.RowOrder;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// A part of the input by its place, with those behind that tie with the last one if wanted.
+/// Applies OFFSET and LIMIT, and WITH TIES if requested.
 final class LimitRows implements Rows {
 
     private final Execution execution;

@@ -6,7 +6,7 @@ import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// The input, kept so that it need not run again.
+/// Caches the input's rows, so that a rewind need not run it again.
 final class MaterializeRows implements Rows {
 
     private final SharedRows kept;

@@ -4,7 +4,7 @@ import dev.mainstay.sql.execute.Rows;
 import dev.mainstay.sql.execute.StepStatistics;
 import org.jspecify.annotations.Nullable;
 
-/// A step under EXPLAIN ANALYZE.
+/// Wraps a node to measure it for EXPLAIN ANALYZE.
 final class MeasuredRows implements Rows {
 
     private final Rows rows;

@@ -10,7 +10,8 @@ import dev.mainstay.sql.query.Query.JoinKind;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A join that runs the right side again for each left row.
+/// Joins by running the right side again for each left row. PostgreSQL's counterpart is
+/// `nodeNestloop.c`.
 final class NestedLoopRows implements Rows {
 
     private final Execution execution;
@@ -24,7 +25,7 @@ final class NestedLoopRows implements Rows {
     private final @Nullable Object[] output;
     private final @Nullable StepStatistics actual;
 
-    /// The present left row, while the right side runs.
+    /// The current left row, while the right side runs.
     private @Nullable Object @Nullable [] row;
 
     private boolean isMatched;
@@ -42,7 +43,7 @@ final class NestedLoopRows implements Rows {
         condition = Evaluators.condition(loop.condition(), execution);
         leftWidth = loop.left().width();
         output = new @Nullable Object[loop.width()];
-        actual = execution.actual(loop);
+        actual = execution.statistics(loop);
     }
 
     @Override
@@ -86,7 +87,7 @@ final class NestedLoopRows implements Rows {
         }
     }
 
-    /// The next row of the join for this left row, or null if there is none.
+    /// Returns the next output row for this left row, or null if there is none.
     private @Nullable Object @Nullable [] match(@Nullable Object[] outer) {
         for (var inner = right.next(); inner != null; inner = right.next()) {
             execution.checkCancelled();

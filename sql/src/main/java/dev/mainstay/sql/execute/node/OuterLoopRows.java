@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/// A nested loop that also gives right rows without a partner. The right side gives the same rows
-/// in the same order each time, so that their places tell which had one.
+/// A nested loop for RIGHT and FULL joins. The right side must produce the same rows in the same
+/// order each time, because matched rows are remembered by position.
 final class OuterLoopRows implements Rows {
 
     private final Execution execution;
@@ -25,8 +25,8 @@ final class OuterLoopRows implements Rows {
     private @Nullable Object @Nullable [] row;
     private boolean isMatched;
     private boolean hasRightBegun;
-    private boolean isLeftOver;
-    private int place;
+    private boolean isLeftDone;
+    private int position;
 
     OuterLoopRows(Plan.NestedLoop loop, Execution execution) {
         this.execution = execution;
@@ -44,14 +44,14 @@ final class OuterLoopRows implements Rows {
 
     @Override
     public @Nullable Object @Nullable [] next() {
-        while (!isLeftOver) {
+        while (!isLeftDone) {
             var outer = row;
             if (outer == null) {
                 outer = left.next();
                 isMatched = false;
                 beginRight();
                 if (outer == null) {
-                    isLeftOver = true;
+                    isLeftDone = true;
                     Arrays.fill(output, 0, leftWidth, null);
                     break;
                 }
@@ -75,13 +75,13 @@ final class OuterLoopRows implements Rows {
             right.rewind();
         }
         hasRightBegun = true;
-        place = 0;
+        position = 0;
     }
 
     private boolean match(@Nullable Object[] outer) {
         for (var inner = right.next(); inner != null; inner = right.next()) {
             execution.checkCancelled();
-            int number = place++;
+            int number = position++;
             if (condition.isTrue(outer, inner)) {
                 isMatched = true;
                 matched.set(number);
@@ -94,7 +94,7 @@ final class OuterLoopRows implements Rows {
 
     private @Nullable Object @Nullable [] unmatched() {
         for (var inner = right.next(); inner != null; inner = right.next()) {
-            if (!matched.get(place++)) {
+            if (!matched.get(position++)) {
                 System.arraycopy(inner, 0, output, leftWidth, output.length - leftWidth);
                 return output;
             }
@@ -105,7 +105,7 @@ final class OuterLoopRows implements Rows {
     @Override
     public void rewind() {
         row = null;
-        isLeftOver = false;
+        isLeftDone = false;
         matched.clear();
         left.rewind();
     }

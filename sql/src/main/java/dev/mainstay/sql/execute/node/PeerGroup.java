@@ -1,6 +1,6 @@
 package dev.mainstay.sql.execute.node;
 
-/// The present row's peers: those that ORDER BY does not tell from it.
+/// The current row's peers: the rows that the window's ORDER BY does not distinguish from it.
 final class PeerGroup {
 
     private final WindowPartition partition;
@@ -13,7 +13,7 @@ final class PeerGroup {
         this.partition = partition;
     }
 
-    /// Moves on by one row, or to the first one of a new partition.
+    /// Moves to the next row, or with 0 to the first row of a new partition.
     void move(long to) {
         if (to == 0) {
             start = 0;
@@ -31,7 +31,7 @@ final class PeerGroup {
         return start;
     }
 
-    /// The place behind the last one.
+    /// Returns the position after the last peer.
     long end() {
         if (end < 0) {
             long at = row + 1;
@@ -43,7 +43,7 @@ final class PeerGroup {
         return end;
     }
 
-    /// How many groups are before this one.
+    /// Returns the number of peer groups before this one.
     long number() {
         return number;
     }

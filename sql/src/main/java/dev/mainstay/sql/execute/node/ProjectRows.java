@@ -7,7 +7,7 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// Each input row turned into one of expressions.
+/// Computes a list of expressions for each input row.
 final class ProjectRows implements Rows {
 
     private final Rows input;

@@ -13,8 +13,8 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A select list with set-returning functions, which advance in step: there are as many rows as the
-/// longest set has, and the others are continued with NULL.
+/// Computes a select list with set-returning functions. They advance together, and shorter sets are
+/// padded with NULLs.
 final class ProjectSetRows implements Rows {
 
     private final Execution execution;
@@ -59,7 +59,8 @@ final class ProjectSetRows implements Rows {
         }
     }
 
-    /// The other expressions are computed once for an input row, and only if it has a row at all.
+    /// Starts the sets for an input row. The other expressions are computed once, and only if a set
+    /// is not empty.
     private void begin(@Nullable Object[] row) {
         boolean hasRows = false;
         for (int i = 0; i < output.length; i++) {

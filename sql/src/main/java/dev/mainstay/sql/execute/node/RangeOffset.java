@@ -6,8 +6,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import org.jspecify.annotations.Nullable;
 
-/// One end of `RANGE BETWEEN offset …`: a distance from the value that the present row is sorted
-/// by.
+/// One bound of `RANGE BETWEEN offset …`: a distance from the current row's sort key.
 final class RangeOffset {
 
     private final int column;
@@ -22,7 +21,7 @@ final class RangeOffset {
         this.distance = distance;
     }
 
-    /// Null where the frame has no such end.
+    /// Returns null unless the frame is a RANGE with this offset.
     static @Nullable RangeOffset of(
             Plan.WindowAgg plan, @Nullable Expr offset, boolean isPreceding, Execution execution) {
         if (plan.frame().mode() != FrameMode.RANGE || offset == null) {
@@ -39,26 +38,26 @@ final class RangeOffset {
                 InRangeComparison.of(slot.type(), offset.type(), isSubtracted, execution));
     }
 
-    /// Whether a row comes before the frame's start.
-    boolean isBefore(@Nullable Object[] row, @Nullable Object[] present, @Nullable Object offset) {
+    /// Returns whether a row comes before the frame's start.
+    boolean isBefore(@Nullable Object[] row, @Nullable Object[] current, @Nullable Object offset) {
         var x = row[column];
-        var base = present[column];
+        var base = current[column];
         if (x == null || base == null || offset == null) {
-            // Nulls are only near each other.
+            // NULLs are in range only of each other.
             return areNullsFirst ? x == null && base != null : x != null && base == null;
         }
-        int place = distance.compare(x, base, offset);
-        return isDescending ? place > 0 : place < 0;
+        int order = distance.compare(x, base, offset);
+        return isDescending ? order > 0 : order < 0;
     }
 
-    /// Whether a row comes behind the frame's end.
-    boolean isBehind(@Nullable Object[] row, @Nullable Object[] present, @Nullable Object offset) {
+    /// Returns whether a row comes after the frame's end.
+    boolean isAfter(@Nullable Object[] row, @Nullable Object[] current, @Nullable Object offset) {
         var x = row[column];
-        var base = present[column];
+        var base = current[column];
         if (x == null || base == null || offset == null) {
             return areNullsFirst ? x != null && base == null : x == null && base != null;
         }
-        int place = distance.compare(x, base, offset);
-        return isDescending ? place < 0 : place > 0;
+        int order = distance.compare(x, base, offset);
+        return isDescending ? order < 0 : order > 0;
     }
 }

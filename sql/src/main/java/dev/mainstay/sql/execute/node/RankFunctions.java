@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Evaluator;
 import org.jspecify.annotations.Nullable;
 
-/// Window functions that tell a row's place in its partition.
+/// The window functions that rank a row within its partition.
 final class RankFunctions {
 
     private RankFunctions() {}
@@ -15,7 +15,7 @@ final class RankFunctions {
         @Nullable Object of(long row);
     }
 
-    /// One that looks at its partition only through the row before.
+    /// A function that needs no row before the current one.
     private record Ranking(Place place) implements WindowFunction {
 
         @Override
@@ -29,7 +29,7 @@ final class RankFunctions {
         }
     }
 
-    /// @param source the function's name in C
+    /// @param source the function's `prosrc` in PostgreSQL
     static @Nullable WindowFunction of(
             String source, Evaluator[] arguments, WindowPartition partition, PeerGroup peers) {
         return switch (source) {
@@ -47,7 +47,7 @@ final class RankFunctions {
         };
     }
 
-    /// `ntile`: parts whose sizes differ by one at most, larger ones first.
+    /// `ntile`: buckets whose sizes differ by at most one, larger ones first.
     private static final class Tiles implements WindowFunction {
 
         private final Evaluator argument;

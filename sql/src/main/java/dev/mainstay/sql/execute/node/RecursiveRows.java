@@ -8,8 +8,8 @@ import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// WITH RECURSIVE: the first part, then rounds of the second, each over the rows of the last, until
-/// one gives none.
+/// Runs WITH RECURSIVE: the non-recursive term, then the recursive term over the previous
+/// iteration's rows, until an iteration produces none.
 final class RecursiveRows implements Rows {
 
     private final Plan.RecursiveUnion union;
@@ -18,7 +18,7 @@ final class RecursiveRows implements Rows {
     private final Rows next;
     private final WorkTable table;
 
-    /// All rows given so far, where each is given once.
+    /// All rows so far, if duplicates are removed; else null.
     private final @Nullable KeyTable seen;
 
     private RowStore found;
@@ -53,7 +53,7 @@ final class RecursiveRows implements Rows {
         }
     }
 
-    /// False if the last round found nothing.
+    /// Starts the next iteration. Returns false if the last one produced no rows.
     private boolean beginRound() {
         if (found.size() == 0) {
             return false;

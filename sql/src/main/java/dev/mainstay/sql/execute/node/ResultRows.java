@@ -7,7 +7,7 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// One row of expressions without input.
+/// Produces one row of expressions, without an input.
 final class ResultRows implements Rows {
 
     private final Evaluator condition;

@@ -3,7 +3,7 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.store.SpillFile;
 import org.jspecify.annotations.Nullable;
 
-/// Rows for one pass, from an input or from a file.
+/// Rows that are read once, from an input or a spill file.
 @FunctionalInterface
 interface RowSource {
 

@@ -13,17 +13,17 @@ import java.util.Arrays;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// INTERSECT and EXCEPT: left rows, by whether and how often the right side has them. When the
-/// table of right rows is full, the work is split into parts by the rows' hash.
+/// Runs INTERSECT and EXCEPT by counting the right rows in a hash table. If the table is full, both
+/// sides are split into batches by hash.
 final class SetOpRows implements Rows {
 
     private static final int FIRST_SIZE = 16;
 
-    /// Stands for the count of a row that was given and must not come again.
-    private static final long GIVEN = -1;
+    /// Replaces the count of a row that was returned and must not be returned again.
+    private static final long RETURNED = -1;
 
-    /// What is left to do for some hashes. Right rows have their count as one more column.
-    private record Part(@Nullable SpillFile left, @Nullable SpillFile right, int level) {}
+    /// A batch that waits for its turn. Right rows have their count as an extra column.
+    private record Batch(@Nullable SpillFile left, @Nullable SpillFile right, int level) {}
 
     private final Execution execution;
     private final boolean isIntersect;
@@ -32,9 +32,9 @@ final class SetOpRows implements Rows {
     private final Rows left;
     private final Rows right;
     private final KeyTable table;
-    private final Deque<Part> waiting = new ArrayDeque<>();
+    private final Deque<Batch> waiting = new ArrayDeque<>();
     private long[] counts = new long[FIRST_SIZE];
-    private @Nullable Part present;
+    private @Nullable Batch current;
     private RowSource leftRows = RowSource.NONE;
     private int level;
     private boolean hasBegun;
@@ -80,7 +80,7 @@ final class SetOpRows implements Rows {
         if (number == counts.length) {
             counts = Arrays.copyOf(counts, number * 2);
         }
-        counts[number] = times == GIVEN ? GIVEN : counts[number] + times;
+        counts[number] = times == RETURNED ? RETURNED : counts[number] + times;
     }
 
     private boolean isCommon(@Nullable Object[] row) {
@@ -88,7 +88,7 @@ final class SetOpRows implements Rows {
         if (number < 0 || counts[number] <= 0) {
             return false;
         }
-        counts[number] = isAll ? counts[number] - 1 : GIVEN;
+        counts[number] = isAll ? counts[number] - 1 : RETURNED;
         return true;
     }
 
@@ -100,11 +100,11 @@ final class SetOpRows implements Rows {
         if (number >= 0) {
             return false;
         }
-        count(row, GIVEN);
+        count(row, RETURNED);
         return true;
     }
 
-    /// Puts the table and all rows that are to come into files.
+    /// Spills the table and all remaining rows to files.
     ///
     /// @param moreRight right rows that are not in the table yet
     private void split(RowSource moreRight) {
@@ -121,7 +121,7 @@ final class SetOpRows implements Rows {
                 lefts.add(table.hash(row), row);
             }
             for (int i = 0; i < HashPartitions.count(); i++) {
-                waiting.push(new Part(lefts.take(i), rights.take(i), level + 1));
+                waiting.push(new Batch(lefts.take(i), rights.take(i), level + 1));
             }
         }
         leftRows = RowSource.NONE;
@@ -135,19 +135,19 @@ final class SetOpRows implements Rows {
         into.add(table.hash(row), counted);
     }
 
-    /// Goes on to the next part that has left rows; false if there is none.
+    /// Loads the next batch that has left rows. Returns false if there is none.
     private boolean advance() {
-        closePresent();
-        for (var part = waiting.poll(); part != null; part = waiting.poll()) {
-            present = part;
-            if (part.left() != null) {
+        closeCurrent();
+        for (var batch = waiting.poll(); batch != null; batch = waiting.poll()) {
+            current = batch;
+            if (batch.left() != null) {
                 clear();
-                level = part.level();
-                leftRows = RowSource.of(part.left());
-                fill(RowSource.of(part.right()));
+                level = batch.level();
+                leftRows = RowSource.of(batch.left());
+                fill(RowSource.of(batch.right()));
                 return true;
             }
-            closePresent();
+            closeCurrent();
         }
         return false;
     }
@@ -171,19 +171,19 @@ final class SetOpRows implements Rows {
         counts = new long[FIRST_SIZE];
     }
 
-    private void closePresent() {
-        if (present != null) {
-            close(present);
-            present = null;
+    private void closeCurrent() {
+        if (current != null) {
+            close(current);
+            current = null;
         }
     }
 
-    private static void close(Part part) {
-        if (part.left() != null) {
-            part.left().close();
+    private static void close(Batch batch) {
+        if (batch.left() != null) {
+            batch.left().close();
         }
-        if (part.right() != null) {
-            part.right().close();
+        if (batch.right() != null) {
+            batch.right().close();
         }
     }
 
@@ -198,7 +198,7 @@ final class SetOpRows implements Rows {
     }
 
     private void end() {
-        closePresent();
+        closeCurrent();
         waiting.forEach(SetOpRows::close);
         waiting.clear();
         clear();

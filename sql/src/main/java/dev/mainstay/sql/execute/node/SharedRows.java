@@ -7,7 +7,7 @@ import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// What a plan gives, run once, as far as anybody read, and kept for all who read it.
+/// Runs a plan once, only as far as it is read, and caches its rows for all readers.
 final class SharedRows {
 
     private final Plan plan;
@@ -28,7 +28,7 @@ final class SharedRows {
         return store.read();
     }
 
-    /// Forgets rows that are no longer true. Call it before reading from the first row on.
+    /// Drops the cached rows if they are stale. Call it before reading from the first row.
     void refresh() {
         if (source == null) {
             clock = execution.clock();

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The input in another order.
+/// Sorts the input. PostgreSQL's counterpart is `nodeSort.c`.
 final class SortRows implements Rows {
 
     private static final int KILOBYTE = 1024;
@@ -36,10 +36,10 @@ final class SortRows implements Rows {
         input = execution.open(sort.input());
         order = order(sort.keys(), execution);
         top = Evaluators.condition(sort.top(), execution);
-        actual = execution.actual(sort);
+        actual = execution.statistics(sort);
     }
 
-    /// An order by columns.
+    /// Builds the order for sort keys that are plain columns.
     static RowOrder order(List<Expr.SortKey> keys, Execution execution) {
         var columns = new ArrayList<RowOrder.Key>(keys.size());
         for (var key : keys) {
@@ -72,7 +72,7 @@ final class SortRows implements Rows {
         }
         isStale = true;
         clock = execution.clock();
-        // Without a bound the condition is a plain TRUE.
+        // Without a bound, `top` evaluates to TRUE and not to a number.
         long wanted =
                 top.value(Evaluator.NO_ROW, Evaluator.NO_ROW) instanceof Number n
                         ? n.longValue()

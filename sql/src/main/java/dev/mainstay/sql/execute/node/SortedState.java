@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The state of an aggregate with DISTINCT, ORDER BY or WITHIN GROUP: keeps all rows, and shows
-/// them to the aggregate in their order when the group is complete.
+/// The state of an aggregate with DISTINCT, ORDER BY or WITHIN GROUP. It collects the group's rows,
+/// and feeds them to the aggregate in order at the end.
 final class SortedState implements Aggregate.State {
 
     private static final int OVERHEAD = 512;
@@ -22,8 +22,8 @@ final class SortedState implements Aggregate.State {
     private final RowSorter sorter;
 
     /// @param direct the direct arguments of an ordered-set aggregate
-    /// @param distinct the types of the arguments by which rows are told apart, if they are
-    /// @param arguments how many of a row's first columns the aggregate sees
+    /// @param distinct the argument types with DISTINCT; else empty
+    /// @param arguments how many leading columns of a row are the aggregate's arguments
     SortedState(
             Aggregate.State state,
             @Nullable Object[] direct,

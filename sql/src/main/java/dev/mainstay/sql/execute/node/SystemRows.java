@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a computed relation of `pg_catalog`.
+/// Scans a computed relation of `pg_catalog`.
 final class SystemRows implements Rows {
 
     private static final int TABLE_OID = -6;

@@ -6,7 +6,7 @@ import dev.mainstay.sql.execute.store.HashableEquality;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// The input without rows that equal the one before in some columns.
+/// Drops each row that equals the previous row in the given columns.
 final class UniqueRows implements Rows {
 
     private final Execution execution;

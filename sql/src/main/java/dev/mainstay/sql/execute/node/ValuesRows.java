@@ -7,7 +7,8 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a VALUES list. Each is compiled when its turn comes: most are used once.
+/// Produces the rows of a VALUES list. Each row is compiled only when it is needed, since most are
+/// used once.
 final class ValuesRows implements Rows {
 
     private final Plan.ValuesScan scan;

@@ -10,8 +10,8 @@ import dev.mainstay.sql.query.ExprTree;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An aggregate over a frame. Rows that enter the frame are added, and those that leave it are
-/// taken out where the aggregate can do that; else it begins again.
+/// An aggregate over a window frame. Rows that enter the frame are added. Rows that leave it are
+/// removed if the aggregate supports that; otherwise it restarts.
 final class WindowAggregate implements WindowFunction {
 
     private final AggregateStep step;
@@ -21,7 +21,7 @@ final class WindowAggregate implements WindowFunction {
     private Aggregate.@Nullable State state;
     private boolean canRemove;
 
-    /// What has been added.
+    /// The range of rows that the state contains.
     private long from;
 
     private long to;
@@ -50,7 +50,7 @@ final class WindowAggregate implements WindowFunction {
         this.partition = partition;
         this.frame = frame;
         limit = execution.memory().work();
-        // What is taken out must be what was put in.
+        // A volatile argument would remove another value than it added.
         canRemove = !ExprTree.contains(call, part -> isVolatile(part, execution));
     }
 
@@ -68,35 +68,35 @@ final class WindowAggregate implements WindowFunction {
     @Override
     public @Nullable Object value(long row) {
         if (frame.exclusion() != FrameExclusion.NO_OTHERS) {
-            return alone(row);
+            return aggregateFromScratch(row);
         }
         if (row == 0) {
             state = null;
         }
-        var present = state;
-        if (present != null && frame.start() == from && frame.end() == to) {
+        var current = state;
+        if (current != null && frame.start() == from && frame.end() == to) {
             return result;
         }
-        if (present == null || !advance(present)) {
-            present = step.begin(partition.row(row), limit);
-            state = present;
+        if (current == null || !advance(current)) {
+            current = step.begin(partition.row(row), limit);
+            state = current;
             from = frame.start();
             to = from;
         }
         for (; to < frame.end(); to++) {
-            step.add(present, partition.row(to));
+            step.add(current, partition.row(to));
         }
-        result = present.result();
+        result = current.result();
         return result;
     }
 
-    /// Takes out what has left the frame; false if the aggregate must begin again.
-    private boolean advance(Aggregate.State present) {
+    /// Removes the rows that have left the frame. Returns false if the aggregate must restart.
+    private boolean advance(Aggregate.State current) {
         if (frame.start() < from || frame.end() < to || frame.start() >= to) {
             return frame.start() == from && frame.end() >= to;
         }
         for (; from < frame.start(); from++) {
-            if (!canRemove || !step.remove(present, partition.row(from))) {
+            if (!canRemove || !step.remove(current, partition.row(from))) {
                 canRemove = false;
                 return false;
             }
@@ -104,8 +104,8 @@ final class WindowAggregate implements WindowFunction {
         return true;
     }
 
-    /// With EXCLUDE, each frame by itself.
-    private @Nullable Object alone(long row) {
+    /// Aggregates one frame from scratch, as EXCLUDE requires.
+    private @Nullable Object aggregateFromScratch(long row) {
         var fresh = step.begin(partition.row(row), limit);
         for (long at = frame.start(); at < frame.end(); at++) {
             if (!frame.isExcluded(at)) {

@@ -12,8 +12,7 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Query;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the partition that the present row's window functions see. Its ends only move
-/// forwards while the present row does.
+/// The window frame of the current row. Within a partition its bounds only move forwards.
 final class WindowFrame {
 
     private final WindowPartition partition;
@@ -69,17 +68,17 @@ final class WindowFrame {
         return start;
     }
 
-    /// The place behind the last row; not before the start.
+    /// Returns the position after the last row, which is never before the start.
     long end() {
         return Math.max(start, end);
     }
 
-    /// The first row at which its ends will look again.
+    /// Returns the first row that moving the bounds may still read.
     long needsFrom() {
         return Math.min(row, isFixedAtStart() ? end : Math.min(start, end));
     }
 
-    /// Whether EXCLUDE leaves out a row of the frame.
+    /// Returns whether EXCLUDE leaves out a row of the frame.
     boolean isExcluded(long number) {
         return switch (window.exclusion()) {
             case CURRENT_ROW -> number == row;
@@ -89,9 +88,9 @@ final class WindowFrame {
         };
     }
 
-    void move(long present) {
-        row = present;
-        if (present == 0) {
+    void move(long current) {
+        row = current;
+        if (current == 0) {
             start = 0;
             end = 0;
             startGroup = 0;
@@ -105,14 +104,14 @@ final class WindowFrame {
         start =
                 switch (window.start()) {
                     case UNBOUNDED_PRECEDING -> 0;
-                    case CURRENT_ROW -> window.mode() == FrameMode.ROWS ? present : peers.start();
+                    case CURRENT_ROW -> window.mode() == FrameMode.ROWS ? current : peers.start();
                     case OFFSET_PRECEDING, OFFSET_FOLLOWING, UNBOUNDED_FOLLOWING ->
                             moveStart(window.start() == FrameBound.OFFSET_PRECEDING ? -1 : 1);
                 };
         end =
                 switch (window.end()) {
                     case UNBOUNDED_FOLLOWING -> partition.size();
-                    case CURRENT_ROW -> window.mode() == FrameMode.ROWS ? present + 1 : peers.end();
+                    case CURRENT_ROW -> window.mode() == FrameMode.ROWS ? current + 1 : peers.end();
                     case UNBOUNDED_PRECEDING, OFFSET_PRECEDING, OFFSET_FOLLOWING ->
                             moveEnd(window.end() == FrameBound.OFFSET_PRECEDING ? -1 : 1);
                 };
@@ -138,7 +137,7 @@ final class WindowFrame {
     }
 
     private static long count(@Nullable Object offset) {
-        // Nothing is farther away than this, and sums with it do not overflow.
+        // No partition is this large, and sums with this cap do not overflow.
         return offset instanceof Number n ? Math.min(n.longValue(), Long.MAX_VALUE / 4) : 0;
     }
 
@@ -182,7 +181,7 @@ final class WindowFrame {
                 long at = end;
                 while (endRange != null
                         && partition.has(at)
-                        && !endRange.isBehind(partition.row(at), partition.row(row), to)) {
+                        && !endRange.isAfter(partition.row(at), partition.row(row), to)) {
                     at++;
                 }
                 yield at;
@@ -205,7 +204,7 @@ final class WindowFrame {
         return at;
     }
 
-    /// They may depend on a query outside, which has gone on to its next row.
+    /// Makes the offsets be evaluated again, since they may depend on an outer query's row.
     void forgetOffsets() {
         areOffsetsKnown = false;
     }

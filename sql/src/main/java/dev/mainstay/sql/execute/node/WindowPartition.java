@@ -6,8 +6,7 @@ import dev.mainstay.sql.execute.store.RowBuffer;
 import dev.mainstay.sql.execute.store.RowOrder;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a window function can see, numbered from 0. They are read from the input only as
-/// far as somebody looks.
+/// The rows of the current partition, numbered from 0. They are read from the input on demand.
 final class WindowPartition {
 
     private final Execution execution;
@@ -31,7 +30,7 @@ final class WindowPartition {
         rows = new RowBuffer(execution.memory().work());
     }
 
-    /// Goes on to the next partition; false if there is none.
+    /// Moves to the next partition. Returns false if there is none.
     boolean begin() {
         if (!hasBegun) {
             hasBegun = true;
@@ -81,8 +80,8 @@ final class WindowPartition {
         return peers.compare(rows.row(a), rows.row(b)) == 0;
     }
 
-    void forget(long before) {
-        rows.forget(before);
+    void discardBefore(long before) {
+        rows.discardBefore(before);
     }
 
     void rewind() {

@@ -9,7 +9,8 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import org.jspecify.annotations.Nullable;
 
-/// The input's rows, each with what the window functions say of it.
+/// Appends the values of window functions to each input row. PostgreSQL's counterpart is
+/// `nodeWindowAgg.c`.
 final class WindowRows implements Rows {
 
     private static final int ROWS_BETWEEN_FORGETTING = 256;
@@ -19,7 +20,7 @@ final class WindowRows implements Rows {
     private final WindowFrame frame;
     private final WindowFunction[] functions;
 
-    /// Whether a function looks at the frame: finding its end can mean to read all rows.
+    /// Whether a function uses the frame. Finding its end can require reading the whole partition.
     private boolean isFrameUsed;
 
     private final int inputWidth;
@@ -92,7 +93,7 @@ final class WindowRows implements Rows {
         for (var function : functions) {
             needed = Math.min(needed, function.needsFrom(row));
         }
-        partition.forget(needed);
+        partition.discardBefore(needed);
     }
 
     @Override

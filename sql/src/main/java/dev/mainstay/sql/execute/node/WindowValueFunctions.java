@@ -6,12 +6,12 @@ import dev.mainstay.sql.execute.Evaluator;
 import dev.mainstay.sql.kind.FrameExclusion;
 import org.jspecify.annotations.Nullable;
 
-/// Window functions that give a value of another row.
+/// The window functions that return a value from another row.
 final class WindowValueFunctions {
 
     private WindowValueFunctions() {}
 
-    /// @param source the function's name in C
+    /// @param source the function's `prosrc` in PostgreSQL
     static @Nullable WindowFunction of(
             String source, Evaluator[] arguments, WindowPartition partition, WindowFrame frame) {
         return switch (source) {
@@ -50,7 +50,7 @@ final class WindowValueFunctions {
             return arguments.length > 2 ? arguments[2].value(present, Evaluator.NO_ROW) : null;
         }
 
-        /// A distance may be anything unless it is not given.
+        /// An explicit offset can reach any row.
         @Override
         public long needsFrom(long row) {
             return arguments.length > 1 ? 0 : row;
@@ -73,7 +73,7 @@ final class WindowValueFunctions {
             return found < 0 ? null : arguments[0].value(partition.row(found), Evaluator.NO_ROW);
         }
 
-        /// The second argument, or 0 for NULL.
+        /// Returns the second argument, or 0 for NULL.
         private int number(long row) {
             if (!(arguments[1].value(partition.row(row), Evaluator.NO_ROW) instanceof Integer n)) {
                 return 0;

@@ -3,10 +3,10 @@ package dev.mainstay.sql.execute.node;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.store.RowStore;
 
-/// What the last round of a recursion gave, for the next one to read.
+/// The rows of a recursive union's previous iteration.
 final class WorkTable {
 
-    /// Under which a recursion and its readers find each other.
+    /// The key under which a recursive union and its readers share the table.
     private record Key(int union) {}
 
     RowStore rows;

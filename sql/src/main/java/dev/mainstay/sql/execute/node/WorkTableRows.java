@@ -6,7 +6,7 @@ import dev.mainstay.sql.execute.store.RowStore;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// The reference of a recursive query to itself.
+/// Reads the [WorkTable]: a recursive query's reference to itself.
 final class WorkTableRows implements Rows {
 
     private final WorkTable table;

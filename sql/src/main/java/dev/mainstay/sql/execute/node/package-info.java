@@ -1,5 +1,18 @@
-/// The steps of plans as streams of rows: one class for each kind of `Plan`, put together by
-/// [Executor].
+/// The executor's nodes: a `Rows` class for each kind of `Plan` step. Start at [Executor], which
+/// builds the tree. The nodes for stored tables are in `sql.table`.
+///
+/// - Whole statements: [CompletedRows], [MeasuredRows].
+/// - Sources: [ResultRows], [ValuesRows], [FunctionRows], [SystemRows].
+/// - Row by row: [ProjectRows], [ProjectSetRows], [FilterRows], [OneTimeFilterRows], [LimitRows],
+///   [UniqueRows].
+/// - Joins: [NestedLoopRows], [OuterLoopRows], [HashJoinRows], [HashJoinBatches], [RowSource].
+/// - Sorting and caching: [SortRows], [MaterializeRows], [CteRows], [SharedRows].
+/// - Set operations: [AppendRows], [SetOpRows], [RecursiveRows], [WorkTable], [WorkTableRows].
+/// - Grouping: [AggregateRows], [HashAggregateRows], [HashGroups], [GroupShape], [AggregateStep],
+///   [AggregateLookup], [SortedState], [HypotheticalState].
+/// - Windows: [WindowRows], [WindowPartition], [WindowFrame], [PeerGroup], [RangeOffset],
+///   [InRangeComparison], [WindowFunction], [WindowAggregate], [RankFunctions],
+///   [WindowValueFunctions].
 @NullMarked
 package dev.mainstay.sql.execute.node;
 

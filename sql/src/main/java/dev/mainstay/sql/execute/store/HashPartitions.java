@@ -2,11 +2,11 @@ package dev.mainstay.sql.execute.store;
 
 import org.jspecify.annotations.Nullable;
 
-/// Rows in several files by the hash of their key, so that each file can be worked on alone. Files
-/// that are still too large are split again, one level deeper, by other bits of the hash.
+/// Spills rows to several files by the hash of their key, so that each file can be processed alone.
+/// A file that is still too large is split again at the next level, by other bits of the hash.
 public final class HashPartitions implements AutoCloseable {
 
-    /// Below this there are no bits of the hash left.
+    /// The deepest level; it uses the last bits of the hash.
     public static final int MAX_LEVEL = 7;
 
     private static final int COUNT = 16;
@@ -16,7 +16,7 @@ public final class HashPartitions implements AutoCloseable {
     private final int shift;
     private final @Nullable SpillFile[] files = new @Nullable SpillFile[COUNT];
 
-    /// @param level 0 for the first time that rows are split
+    /// @param level 0 for the first split
     public HashPartitions(int level) {
         shift = HASH_BITS - BITS * (level + 1);
     }
@@ -35,7 +35,7 @@ public final class HashPartitions implements AutoCloseable {
         file.write(row);
     }
 
-    /// The rows of one partition, or null if it has none. Whoever takes the file closes it.
+    /// Returns the file of one partition, or null if it is empty. The caller closes it.
     public @Nullable SpillFile take(int number) {
         var file = files[number];
         files[number] = null;

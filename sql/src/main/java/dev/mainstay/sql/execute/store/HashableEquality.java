@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An equality operator with a hash that fits it, even where its two sides have different types.
+/// An equality operator with a matching hash function, even if its two sides have different types.
 /// Values are never null.
 public interface HashableEquality {
 
@@ -28,8 +28,8 @@ public interface HashableEquality {
         if (left == right) {
             return ofType(left);
         }
-        if (isWhole(left) && isWhole(right)) {
-            return WHOLE;
+        if (isInteger(left) && isInteger(right)) {
+            return INTEGER;
         }
         if (isFloat(left) && isFloat(right)) {
             return FLOAT;
@@ -48,7 +48,7 @@ public interface HashableEquality {
         return found;
     }
 
-    /// As IS NOT DISTINCT FROM: two nulls are the same.
+    /// Compares like IS NOT DISTINCT FROM: two NULLs are the same.
     static boolean areSame(HashableEquality equality, @Nullable Object a, @Nullable Object b) {
         if (a == null || b == null) {
             return a == null && b == null;
@@ -70,7 +70,7 @@ public interface HashableEquality {
         };
     }
 
-    private static boolean isWhole(int type) {
+    private static boolean isInteger(int type) {
         return type == Oids.INT2 || type == Oids.INT4 || type == Oids.INT8;
     }
 
@@ -78,7 +78,7 @@ public interface HashableEquality {
         return type == Oids.FLOAT4 || type == Oids.FLOAT8;
     }
 
-    /// Types whose values are equal when their Java objects are.
+    /// Returns whether `equals` of the Java objects is the type's equality.
     private static boolean isPlain(int type) {
         return switch (type) {
             case Oids.BOOL,
@@ -132,7 +132,7 @@ public interface HashableEquality {
                 }
             };
 
-    HashableEquality WHOLE =
+    HashableEquality INTEGER =
             new HashableEquality() {
                 @Override
                 public boolean isEqual(Object a, Object b) {
@@ -156,12 +156,12 @@ public interface HashableEquality {
 
                 @Override
                 public int hash(Object value) {
-                    // Minus zero equals zero, and this addition makes it one.
+                    // Minus zero equals zero, and the addition turns it into zero.
                     return Double.hashCode(((Number) value).doubleValue() + 0.0);
                 }
             };
 
-    /// Arrays, rows and enums, by the types that the values carry.
+    /// Compares arrays, rows and enums by the types that the values carry.
     HashableEquality STRUCTURE =
             new HashableEquality() {
                 @Override
@@ -225,7 +225,7 @@ public interface HashableEquality {
         return value == null ? 0 : type.codec().hash(value);
     }
 
-    /// As the type's codec says.
+    /// Compares and hashes by the type's codec.
     record OfType(PgType type) implements HashableEquality {
 
         @Override

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The few objects that values in a temporary file share, such as their types: these stay on the
-/// heap, and the file has their numbers.
+/// Objects that values in a spill file share, such as their types. They stay on the heap, and the
+/// file has their numbers.
 final class InternedObjects {
 
     private final Map<Object, Integer> numbers = new HashMap<>();
@@ -44,7 +44,7 @@ final class InternedObjects {
         return objects.get(number);
     }
 
-    /// The type whose codec writes such a value, or null if it is rather kept whole.
+    /// Returns the type whose codec writes such a value, or null if the value is interned instead.
     static @Nullable PgType typeOf(Object value) {
         return switch (value) {
             case Numeric _ -> Types.get(Oids.NUMERIC);

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/// Rows by key, where several can have the same one: then they keep their order. Rows are numbered
-/// from 0.
+/// The hash table of a hash join: rows by key, numbered from 0. Rows with the same key keep their
+/// order.
 public final class JoinTable {
 
     private static final int FIRST_SIZE = 16;
@@ -37,7 +37,7 @@ public final class JoinTable {
         return rows[number];
     }
 
-    /// Adds a copy of the row, under a key that is null for a row that nothing equals.
+    /// Adds a copy of the row. A null key is for a row that matches nothing.
     public void add(@Nullable Object @Nullable [] key, @Nullable Object[] row) {
         if (size == rows.length) {
             rows = Arrays.copyOf(rows, size * 2);
@@ -67,23 +67,23 @@ public final class JoinTable {
         last[number] = size;
     }
 
-    /// The first row with this key, or -1.
+    /// Returns the first row with this key, or -1.
     public int first(@Nullable Object[] key) {
         int number = keys.find(key);
         return number < 0 ? -1 : first[number];
     }
 
-    /// The next row with the same key, or -1.
+    /// Returns the next row with the same key, or -1.
     public int next(int row) {
         return next[row];
     }
 
-    /// Remembers that a row has found a partner.
+    /// Marks a row as matched.
     public void match(int row) {
         matched.set(row);
     }
 
-    /// The first row from `from` on that has none, or -1.
+    /// Returns the first unmatched row at or after `from`, or -1.
     public int unmatched(int from) {
         int row = matched.nextClearBit(from);
         return row < size ? row : -1;

@@ -4,9 +4,8 @@ import dev.mainstay.sql.type.ValueSize;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// A hash table of keys, each of one or several values. Keys are numbered from 0 in the order in
-/// which they came; what belongs to a key is kept by the owner, under its number. Nulls equal each
-/// other.
+/// A hash table of keys with one or several values each. Keys are numbered from 0 in insertion
+/// order, and the owner keeps their payload by that number. NULLs equal each other.
 public final class KeyTable {
 
     private static final int FIRST_SIZE = 16;
@@ -35,12 +34,12 @@ public final class KeyTable {
         return size;
     }
 
-    /// About what the keys take.
+    /// Returns the approximate size of the keys.
     public long bytes() {
         return bytes;
     }
 
-    /// A key's values in a new array.
+    /// Returns a key's values in a new array.
     public @Nullable Object[] key(int number) {
         return Arrays.copyOfRange(values, number * width, (number + 1) * width);
     }
@@ -51,12 +50,12 @@ public final class KeyTable {
             var value = key[i];
             hash = hash * 31 + (value == null ? 0 : equalities[i].hash(value));
         }
-        // Whole numbers hash to themselves; their upper bits must count too.
+        // Mix the bits, since integers hash to themselves.
         hash *= 0x9E3779B9;
         return hash ^ (hash >>> 16);
     }
 
-    /// The number of this key, or -1.
+    /// Returns the key's number, or -1.
     public int find(@Nullable Object[] key) {
         return find(key, hash(key));
     }
@@ -70,8 +69,8 @@ public final class KeyTable {
         return -1;
     }
 
-    /// The number of this key, which is added if it is new: then the number is what [#size] was.
-    /// The array is copied.
+    /// Returns the key's number, and adds a copy of the key if it is new. A new key's number is the
+    /// previous [#size].
     public int add(@Nullable Object[] key) {
         int hash = hash(key);
         int found = find(key, hash);
@@ -104,7 +103,7 @@ public final class KeyTable {
         bytes = 0;
     }
 
-    /// Whether some key equals this one wherever neither has a null.
+    /// Returns whether some key equals this one in all columns where neither is NULL.
     public boolean mayHave(@Nullable Object[] key) {
         for (int number = 0; number < size; number++) {
             if (mayEqual(number * width, key)) {

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rows by their number, from 0. Those that were not used lately go to a file when they take too
-/// much, and come back when they are asked for.
+/// Rows with random access by number, from 0. When they exceed the limit, chunks are spilled to a
+/// file and loaded again on demand.
 public final class RowBuffer implements AutoCloseable {
 
-    /// A chunk has so many rows, or fewer that are so many bytes.
+    /// A chunk ends at this many rows, or at `CHUNK_BYTES`.
     private static final int CHUNK = 128;
 
     private static final int CHUNK_BYTES = 128 << 10;
@@ -36,7 +36,7 @@ public final class RowBuffer implements AutoCloseable {
 
     private final WorkArea area;
 
-    /// For what stays on the heap because it is in use, however much it is.
+    /// Checks the node's heap for chunks that cannot be spilled because they are in use.
     private final GrowthCheck room = new GrowthCheck();
 
     private final List<@Nullable Chunk> chunks = new ArrayList<>();
@@ -47,10 +47,10 @@ public final class RowBuffer implements AutoCloseable {
     private int firstKept;
     private int hand;
 
-    /// Where a row was found last.
+    /// The chunk of the last look-up.
     private @Nullable Chunk recent;
 
-    /// @param limit in bytes, for what stays on the heap
+    /// @param limit the heap bytes to use before spilling
     public RowBuffer(long limit) {
         area = new WorkArea(limit);
     }
@@ -59,7 +59,7 @@ public final class RowBuffer implements AutoCloseable {
         return size;
     }
 
-    /// Adds a row, whose array belongs to the buffer from now on.
+    /// Adds a row, and takes ownership of its array.
     public void add(@Nullable Object[] row) {
         var chunk = chunks.isEmpty() ? null : chunks.getLast();
         if (chunk == null || chunk.count == CHUNK || chunk.bytes >= CHUNK_BYTES) {
@@ -103,8 +103,8 @@ public final class RowBuffer implements AutoCloseable {
         throw new AssertionError("row " + number + " was forgotten");
     }
 
-    /// Rows before this one will not be asked for again.
-    public void forget(long before) {
+    /// Frees rows before `before`; they must not be requested again.
+    public void discardBefore(long before) {
         while (firstKept < chunks.size() - 1) {
             var next = chunks.get(firstKept + 1);
             if (next == null || next.first > before) {
@@ -139,7 +139,7 @@ public final class RowBuffer implements AutoCloseable {
         return rows;
     }
 
-    /// Lets go of whole chunks in turn, but never of the one in use nor of the unfinished last one.
+    /// Spills chunks round robin, except the one in use and the unfinished last one.
     private void shrink(Chunk used) {
         while (loaded > LEAST_LOADED && area.isExceededBy(bytes)) {
             hand = hand < firstKept || hand >= chunks.size() - 1 ? firstKept : hand;

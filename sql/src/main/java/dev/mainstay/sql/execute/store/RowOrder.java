@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// An ORDER BY over columns of a row.
 public final class RowOrder implements Comparator<@Nullable Object[]> {
 
-    /// One key: where it stands, and how it sorts.
+    /// A sort key: its column, type and direction.
     public record Key(int column, PgType type, boolean isDescending, boolean areNullsFirst) {}
 
     private final int[] columns;
@@ -33,7 +33,7 @@ public final class RowOrder implements Comparator<@Nullable Object[]> {
         }
     }
 
-    /// The order of a type's values, which are never null.
+    /// Returns the comparator for a type's non-null values.
     public static Comparator<Object> of(PgType type) {
         return switch (type.oid()) {
             case Oids.INT4, Oids.DATE -> (a, b) -> Integer.compare((Integer) a, (Integer) b);
@@ -54,7 +54,7 @@ public final class RowOrder implements Comparator<@Nullable Object[]> {
         return 0;
     }
 
-    /// Two values as key `key` sorts them.
+    /// Compares two values by sort key number `key`.
     public int compare(int key, @Nullable Object a, @Nullable Object b) {
         if (a == null) {
             return b == null ? 0 : areNullsFirst[key] ? -1 : 1;

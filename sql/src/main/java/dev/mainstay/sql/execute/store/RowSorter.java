@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Sorts rows: on the heap as long as they fit, else by runs in a file that are merged at the end.
-/// Rows that compare as equal keep the order in which they came.
+/// A stable sort: on the heap while the rows fit, else an external merge sort. PostgreSQL's
+/// counterpart is `tuplesort.c`.
 public final class RowSorter implements AutoCloseable {
 
     private static final int FIRST_SIZE = 64;
@@ -25,7 +25,7 @@ public final class RowSorter implements AutoCloseable {
     private long bytes;
     private long peak;
 
-    /// Rows that sort behind this one are too many.
+    /// In a top-N sort, rows that do not sort before this one are dropped.
     private @Nullable Object @Nullable [] last;
 
     private @Nullable SpillFile file;
@@ -33,9 +33,9 @@ public final class RowSorter implements AutoCloseable {
     private @Nullable RunMerge merge;
     private int at;
 
-    /// @param limit in bytes, for what stays on the heap
-    /// @param top how many first rows are enough, or a negative number
-    /// @param check called now and then, to end the work by throwing
+    /// @param limit the heap bytes to use before spilling
+    /// @param top how many leading rows are needed; negative for all
+    /// @param check called regularly, and throws to cancel the sort
     public RowSorter(Comparator<@Nullable Object[]> order, long limit, long top, Runnable check) {
         this.order = order;
         this.limit = limit;
@@ -113,7 +113,7 @@ public final class RowSorter implements AutoCloseable {
         bytes = 0;
     }
 
-    /// Ends the adding; [#next] gives the first row afterwards.
+    /// Sorts the added rows, after which [#next] returns them.
     public void sort() {
         peak = Math.max(peak, bytes);
         if (file != null && size > 0) {
@@ -132,7 +132,7 @@ public final class RowSorter implements AutoCloseable {
         }
     }
 
-    /// The next row in order, or null.
+    /// Returns the next row in order, or null.
     public @Nullable Object @Nullable [] next() {
         if (merge != null) {
             return merge.next();
@@ -144,12 +144,12 @@ public final class RowSorter implements AutoCloseable {
         return file != null;
     }
 
-    /// What it takes on the heap now.
+    /// Returns the current size on the heap.
     public long heapBytes() {
         return bytes;
     }
 
-    /// The most that it took, on disk or on the heap.
+    /// Returns the peak size, on disk or on the heap.
     public long bytes() {
         return file == null ? peak : file.end();
     }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rows kept in the order in which they came, to be read more than once: the first ones on the
-/// heap, and in a file those above the bound. Readers may go on while rows are added.
+/// Keeps rows in insertion order for repeated reading: on the heap up to a limit, and the rest in a
+/// file. Rows may be added while it is read. PostgreSQL's counterpart is `tuplestore.c`.
 public final class RowStore implements AutoCloseable {
 
     private final WorkArea area;
@@ -16,7 +16,7 @@ public final class RowStore implements AutoCloseable {
     private @Nullable SpillFile file;
     private long size;
 
-    /// @param limit in bytes, for what stays on the heap
+    /// @param limit the heap bytes to use before spilling
     public RowStore(long limit) {
         area = new WorkArea(limit);
     }
@@ -25,7 +25,7 @@ public final class RowStore implements AutoCloseable {
         return size;
     }
 
-    /// What it takes on the heap.
+    /// Returns the size on the heap.
     public long bytes() {
         return bytes;
     }
@@ -67,13 +67,13 @@ public final class RowStore implements AutoCloseable {
         return new Reader();
     }
 
-    /// A place in the store.
+    /// A cursor over the rows.
     public final class Reader {
 
         private int at;
         private SpillFile.@Nullable Reader rest;
 
-        /// The next row, or null if there is none yet.
+        /// Returns the next row, or null if there is none yet.
         public @Nullable Object @Nullable [] next() {
             if (at < first.size()) {
                 return first.get(at++);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Merges sorted runs of a file into one order. Where there are too many to be read at once, some
-/// are first merged into longer ones, which are added to the file.
+/// Merges the sorted runs of a file. If there are too many to read at once, it first merges them
+/// into longer runs, which it appends to the file.
 final class RunMerge {
 
     private static final int WIDTH = 64;
@@ -16,11 +16,11 @@ final class RunMerge {
     private final Comparator<@Nullable Object[]> order;
     private final PriorityQueue<Run> heads;
 
-    /// One run, with its present row.
+    /// One run, with its current row.
     private record Run(int number, SpillFile.Reader rest, @Nullable Object[] row) {}
 
-    /// @param bounds where runs begin and end; each begins at the end of the one before. Longer
-    ///   runs replace those of which they are made.
+    /// @param bounds the offsets at which the runs begin and end. The list is updated when longer
+    ///   runs replace them
     RunMerge(
             SpillFile file,
             List<Long> bounds,

@@ -11,8 +11,8 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Rows in a temporary file: written at its end, read from any row's place on, as often as wanted.
-/// The file has no name any more once it is open, so that nothing stays behind after a crash.
+/// Rows in a temporary file: appended at the end, and read from any row's offset. The file is
+/// unlinked once it is open, so that a crash leaves nothing behind.
 public final class SpillFile implements AutoCloseable {
 
     private static final int BLOCK = 1 << 15;
@@ -28,8 +28,8 @@ public final class SpillFile implements AutoCloseable {
     private ByteBuffer pending = ByteBuffer.allocate(BLOCK);
     private long written;
 
-    /// How many files this process has made, for `pg_stat_database`.
-    public static long filesMade() {
+    /// Returns how many files this process has created, for `pg_stat_database`.
+    public static long filesCreated() {
         return FILES.sum();
     }
 
@@ -37,7 +37,7 @@ public final class SpillFile implements AutoCloseable {
         return BYTES.sum();
     }
 
-    /// Where the next row will begin.
+    /// Returns the offset at which the next row will begin.
     public long end() {
         return written + pending.position();
     }
@@ -54,7 +54,7 @@ public final class SpillFile implements AutoCloseable {
         pending.putInt(packer.length()).put(packer.bytes(), 0, packer.length());
     }
 
-    /// Reads rows from `from` to before `to`, both places that [#end] gave.
+    /// Reads the rows between two offsets that [#end] returned.
     public Reader read(long from, long to) {
         return new Reader(from, to);
     }
@@ -106,7 +106,7 @@ public final class SpillFile implements AutoCloseable {
         file = null;
     }
 
-    /// A place in the file that moves from row to row.
+    /// A cursor over a range of the file.
     public final class Reader {
 
         private final SpillReader unpacker = new SpillReader(interned);
@@ -121,7 +121,7 @@ public final class SpillFile implements AutoCloseable {
             this.to = to;
         }
 
-        /// The next row, in an array of its own, or null at the end.
+        /// Returns the next row in a new array, or null at the end.
         public @Nullable Object @Nullable [] next() {
             if (at >= to) {
                 return null;
@@ -133,7 +133,7 @@ public final class SpillFile implements AutoCloseable {
             return unpacker.row();
         }
 
-        /// Lets the reader go on to what was written since.
+        /// Extends the range to rows that were written since.
         public void extend(long newEnd) {
             to = newEnd;
         }
@@ -143,7 +143,7 @@ public final class SpillFile implements AutoCloseable {
             return length.getInt();
         }
 
-        /// Where in `block` the next `bytes` bytes stand.
+        /// Loads the next `bytes` bytes, and returns their offset in `block`.
         private int load(int bytes) {
             if (at < blockStart || at + bytes > blockStart + blockLength) {
                 fill(bytes);
@@ -152,7 +152,7 @@ public final class SpillFile implements AutoCloseable {
         }
 
         private void fill(int bytes) {
-            // A row never stands half in the file and half before it.
+            // A row is either wholly in the file or wholly in the write buffer.
             if (at >= written) {
                 int from = (int) (at - written);
                 block = Arrays.copyOfRange(pending.array(), from, pending.position());

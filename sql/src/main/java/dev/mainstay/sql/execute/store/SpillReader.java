@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Reads one row after the other as [SpillWriter] wrote them, from an array that its owner fills.
+/// Decodes the rows that [SpillWriter] wrote, from an array that its owner fills.
 final class SpillReader {
 
     private final InternedObjects interned;

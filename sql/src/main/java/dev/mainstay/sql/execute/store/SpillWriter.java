@@ -125,7 +125,7 @@ final class SpillWriter {
         signed(value);
     }
 
-    /// Small numbers of either sign are short.
+    /// Writes a zigzag varint.
     private void signed(long value) {
         number((value << 1) ^ (value >> 63));
     }

@@ -1,5 +1,6 @@
-/// Rows and keys kept while a statement runs: on the heap up to a bound, then in temporary files.
-/// Knows values and their types, but neither plans nor expressions.
+/// Containers for the rows and keys of a running statement: on the heap up to a limit, then in
+/// temporary files. They know values and their types, but neither plans nor expressions. Start at
+/// [RowStore], [RowSorter] and [KeyTable].
 @NullMarked
 package dev.mainstay.sql.execute.store;
 

@@ -3,7 +3,7 @@ package dev.mainstay.sql.system.function;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.Foreign;
+import dev.mainstay.sql.catalog.Relation.ForeignKey;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
@@ -59,7 +59,7 @@ record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean
                 .collect(Collectors.joining(", ", "(", ")"));
     }
 
-    private String references(Relation table, Foreign foreign) {
+    private String references(Relation table, ForeignKey foreign) {
         var parent = catalog.relation(foreign.table());
         if (parent == null) {
             return "";

@@ -105,7 +105,7 @@ final class PrivilegeFunctions {
             return role;
         }
         if (name instanceof Long) {
-            return RolePrivileges.nobody(oid(name));
+            return RolePrivileges.unknownRole(oid(name));
         }
         throw new SqlException(SqlState.UNDEFINED_OBJECT, "role \"" + name + "\" does not exist");
     }
@@ -288,8 +288,8 @@ final class PrivilegeFunctions {
             var name = part.strip().toUpperCase(Locale.ROOT);
             boolean has =
                     switch (name) {
-                        case "USAGE" -> rights.isMemberOf(wanted);
-                        case "MEMBER" -> rights.mayBecome(wanted);
+                        case "USAGE" -> rights.hasPrivilegesOf(wanted);
+                        case "MEMBER" -> rights.canSetRole(wanted);
                         case "MEMBER WITH GRANT OPTION",
                                 "MEMBER WITH ADMIN OPTION",
                                 "USAGE WITH GRANT OPTION",

@@ -41,7 +41,7 @@ final class TriggerDefinition {
                     .append(" DEFERRABLE INITIALLY ")
                     .append(trigger.isDeferred() ? "DEFERRED" : "IMMEDIATE");
         }
-        if (trigger.hasTables()) {
+        if (trigger.hasTransitionTables()) {
             text.append(" REFERENCING")
                     .append(transition(" OLD", trigger.oldTable()))
                     .append(transition(" NEW", trigger.newTable()));
@@ -92,7 +92,7 @@ final class TriggerDefinition {
     }
 
     private String call(Trigger trigger) {
-        if (trigger.isForChanges()) {
+        if (trigger.suppressesRedundantUpdates()) {
             return BuiltInProcedures.get(trigger.function()).name() + "()";
         }
         var function = catalog.routine(trigger.function());

@@ -20,7 +20,7 @@ class RowBufferTest {
             for (int i = 0; i < 5_000; i += 7) {
                 assertThat(buffer.row(i)).isEqualTo(row(i));
             }
-            buffer.forget(3_000);
+            buffer.discardBefore(3_000);
             for (int i = 4_999; i >= 3_000; i -= 13) {
                 assertThat(buffer.row(i)).isEqualTo(row(i));
             }

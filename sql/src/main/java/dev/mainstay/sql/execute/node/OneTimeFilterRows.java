@@ -7,15 +7,15 @@ import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.plan.tree.Plan;
 import org.jspecify.annotations.Nullable;
 
-/// All of the input or nothing, by a condition that sees no row.
-final class GateRows implements Rows {
+/// Passes all input rows or none, by a condition that reads no row.
+final class OneTimeFilterRows implements Rows {
 
     private final Rows input;
     private final Evaluator condition;
     private boolean isAsked;
     private boolean isOpen;
 
-    GateRows(Plan.OneTimeFilter gate, Execution execution) {
+    OneTimeFilterRows(Plan.OneTimeFilter gate, Execution execution) {
         input = execution.open(gate.input());
         condition = Evaluators.compile(gate.condition(), execution);
     }

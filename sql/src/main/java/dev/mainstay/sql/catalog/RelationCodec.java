@@ -2,7 +2,7 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.catalog.Relation.Column;
 import dev.mainstay.sql.catalog.Relation.Constraint;
-import dev.mainstay.sql.catalog.Relation.Foreign;
+import dev.mainstay.sql.catalog.Relation.ForeignKey;
 import dev.mainstay.sql.catalog.Relation.Index;
 import dev.mainstay.sql.catalog.Relation.Part;
 import dev.mainstay.sql.catalog.Relation.Reference;
@@ -20,9 +20,9 @@ import dev.mainstay.sql.txn.Feature;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The stored form of a [Relation]: its fields and those of its parts, in the order written here
-/// for ever.
-final class RelationForm {
+/// Encodes and decodes a [Relation]. Part of the disk format: the order of the fields never
+/// changes.
+final class RelationCodec {
 
     /// The operator classes whose keys came with [Feature#MORE_KEY_TYPES].
     private static final Set<Integer> NEWER_OPERATOR_CLASSES =
@@ -35,20 +35,20 @@ final class RelationForm {
                     .map(row -> row.oid("oid"))
                     .collect(Collectors.toUnmodifiableSet());
 
-    private RelationForm() {}
+    private RelationCodec() {}
 
-    static void write(FieldSink to, Relation relation) {
+    static void write(FieldWriter to, Relation relation) {
         to.number(relation.oid())
                 .number(relation.namespace())
                 .text(relation.name())
                 .letter(relation.kind().letter())
                 .number(relation.owner())
-                .list(relation.columns(), RelationForm::column)
-                .list(relation.indexes(), RelationForm::index)
-                .list(relation.constraints(), RelationForm::constraint)
+                .list(relation.columns(), RelationCodec::column)
+                .list(relation.indexes(), RelationCodec::index)
+                .list(relation.constraints(), RelationCodec::constraint)
                 .number(relation.storage())
                 .optional(relation.definition())
-                .optional(relation.sequence(), RelationForm::sequence)
+                .optional(relation.sequence(), RelationCodec::sequence)
                 .number(relation.rowType())
                 .number(relation.rowArrayType())
                 .number(relation.session())
@@ -56,23 +56,23 @@ final class RelationForm {
                 .flag(relation.isPopulated())
                 .texts(relation.options())
                 .number(relation.version())
-                .list(relation.references(), RelationForm::reference)
-                .list(relation.triggers(), RelationForm::trigger);
+                .list(relation.references(), RelationCodec::reference)
+                .list(relation.triggers(), RelationCodec::trigger);
     }
 
-    static Relation read(FieldSource from) {
+    static Relation read(FieldReader from) {
         return new Relation(
                 from.number(),
                 from.number(),
                 from.text(),
                 RelationKind.of(from.letter()),
                 from.number(),
-                from.list(RelationForm::column),
-                from.list(RelationForm::index),
-                from.list(RelationForm::constraint),
+                from.list(RelationCodec::column),
+                from.list(RelationCodec::index),
+                from.list(RelationCodec::constraint),
                 from.number(),
                 from.optional(),
-                from.optional(RelationForm::sequence),
+                from.optional(RelationCodec::sequence),
                 from.number(),
                 from.number(),
                 from.int64(),
@@ -80,11 +80,11 @@ final class RelationForm {
                 from.flag(),
                 from.texts(),
                 from.int64(),
-                from.list(RelationForm::reference),
-                from.list(RelationForm::trigger));
+                from.list(RelationCodec::reference),
+                from.list(RelationCodec::trigger));
     }
 
-    private static void trigger(FieldSink to, Trigger trigger) {
+    private static void trigger(FieldWriter to, Trigger trigger) {
         to.number(trigger.oid())
                 .text(trigger.name())
                 .number(trigger.function())
@@ -96,7 +96,7 @@ final class RelationForm {
                                 .collect(Collectors.joining()))
                 .numbers(trigger.columns())
                 .optional(trigger.condition())
-                .list(trigger.arguments(), FieldSink::text)
+                .list(trigger.arguments(), FieldWriter::text)
                 .letter(trigger.enabled().letter())
                 .flag(trigger.isConstraint())
                 .flag(trigger.isDeferrable())
@@ -106,7 +106,7 @@ final class RelationForm {
                 .flag(trigger.isInstead());
     }
 
-    private static Trigger trigger(FieldSource from) {
+    private static Trigger trigger(FieldReader from) {
         return new Trigger(
                 from.number(),
                 from.text(),
@@ -116,7 +116,7 @@ final class RelationForm {
                 from.text().chars().mapToObj(letter -> TriggerEvent.of((char) letter)).toList(),
                 from.numbers(),
                 from.optional(),
-                from.list(FieldSource::text),
+                from.list(FieldReader::text),
                 TriggerFiring.of(from.letter()),
                 from.flag(),
                 from.flag(),
@@ -126,18 +126,18 @@ final class RelationForm {
                 from.flag());
     }
 
-    static void reference(FieldSink to, Reference reference) {
+    static void reference(FieldWriter to, Reference reference) {
         to.number(reference.dependent())
                 .number(reference.catalog())
                 .number(reference.object())
                 .number(reference.column());
     }
 
-    static Reference reference(FieldSource from) {
+    static Reference reference(FieldReader from) {
         return new Reference(from.number(), from.number(), from.number(), from.number());
     }
 
-    private static void column(FieldSink to, Column column) {
+    private static void column(FieldWriter to, Column column) {
         to.number(column.number())
                 .text(column.name())
                 .number(column.type())
@@ -153,7 +153,7 @@ final class RelationForm {
                 .texts(column.settings());
     }
 
-    private static Column column(FieldSource from) {
+    private static Column column(FieldReader from) {
         return new Column(
                 from.number(),
                 from.text(),
@@ -170,11 +170,11 @@ final class RelationForm {
                 from.texts());
     }
 
-    private static void index(FieldSink to, Index index) {
+    private static void index(FieldWriter to, Index index) {
         to.number(index.oid())
                 .text(index.name())
                 .number(index.storage())
-                .list(index.parts(), RelationForm::part)
+                .list(index.parts(), RelationCodec::part)
                 .numbers(index.included())
                 .flag(index.isUnique())
                 .flag(index.isPrimary())
@@ -187,12 +187,12 @@ final class RelationForm {
                 .flag(index.isDeferrable());
     }
 
-    private static Index index(FieldSource from) {
+    private static Index index(FieldReader from) {
         return new Index(
                 from.number(),
                 from.text(),
                 from.number(),
-                from.list(RelationForm::part),
+                from.list(RelationCodec::part),
                 from.numbers(),
                 from.flag(),
                 from.flag(),
@@ -205,7 +205,7 @@ final class RelationForm {
                 from.flag());
     }
 
-    private static void part(FieldSink to, Part part) {
+    private static void part(FieldWriter to, Part part) {
         to.uses(Feature.MORE_KEY_TYPES, NEWER_OPERATOR_CLASSES.contains(part.operatorClass()))
                 .number(part.column())
                 .optional(part.expression())
@@ -218,7 +218,7 @@ final class RelationForm {
                 .number(part.keyVersion());
     }
 
-    private static Part part(FieldSource from) {
+    private static Part part(FieldReader from) {
         return new Part(
                 from.number(),
                 from.optional(),
@@ -230,21 +230,21 @@ final class RelationForm {
                 from.number());
     }
 
-    private static void constraint(FieldSink to, Constraint constraint) {
+    private static void constraint(FieldWriter to, Constraint constraint) {
         to.number(constraint.oid())
                 .text(constraint.name())
                 .letter(constraint.kind().letter())
                 .numbers(constraint.columns())
                 .number(constraint.index())
                 .optional(constraint.expression())
-                .optional(constraint.foreign(), RelationForm::foreign)
+                .optional(constraint.foreign(), RelationCodec::foreign)
                 .flag(constraint.isDeferrable())
                 .flag(constraint.isDeferred())
                 .flag(constraint.isValidated())
                 .flag(constraint.isNoInherit());
     }
 
-    private static Constraint constraint(FieldSource from) {
+    private static Constraint constraint(FieldReader from) {
         return new Constraint(
                 from.number(),
                 from.text(),
@@ -252,14 +252,14 @@ final class RelationForm {
                 from.numbers(),
                 from.number(),
                 from.optional(),
-                from.optional(RelationForm::foreign),
+                from.optional(RelationCodec::foreign),
                 from.flag(),
                 from.flag(),
                 from.flag(),
                 from.flag());
     }
 
-    private static void foreign(FieldSink to, Foreign foreign) {
+    private static void foreign(FieldWriter to, ForeignKey foreign) {
         to.number(foreign.table())
                 .numbers(foreign.columns())
                 .letter(foreign.onUpdate().letter())
@@ -268,8 +268,8 @@ final class RelationForm {
                 .numbers(foreign.setColumns());
     }
 
-    private static Foreign foreign(FieldSource from) {
-        return new Foreign(
+    private static ForeignKey foreign(FieldReader from) {
+        return new ForeignKey(
                 from.number(),
                 from.numbers(),
                 ForeignKeyAction.of(from.letter()),
@@ -278,7 +278,7 @@ final class RelationForm {
                 from.numbers());
     }
 
-    private static void sequence(FieldSink to, Sequence sequence) {
+    private static void sequence(FieldWriter to, Sequence sequence) {
         to.number(sequence.type())
                 .number(sequence.start())
                 .number(sequence.increment())
@@ -292,7 +292,7 @@ final class RelationForm {
                 .number(sequence.first());
     }
 
-    private static Sequence sequence(FieldSource from) {
+    private static Sequence sequence(FieldReader from) {
         return new Sequence(
                 from.number(),
                 from.int64(),

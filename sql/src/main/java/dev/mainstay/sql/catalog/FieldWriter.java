@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Writes an object's fields one after the other, without names: new ones come last, behind
-/// [#since]. A nested object stands behind its length, so that it can grow too.
-final class FieldSink {
+/// Writes an object's fields one after the other, without names. New fields come last, after
+/// [#since]. A nested object is preceded by its length, so that it can grow too.
+final class FieldWriter {
 
     private final ByteSink bytes = new ByteSink(64);
 
-    /// Hears of each feature that the object uses, and throws if the feature must not be stored.
+    /// Receives each feature that the object uses, and throws if the feature must not be stored.
     private final Consumer<Feature> gate;
 
     private final List<Section> sections = new ArrayList<>();
@@ -27,7 +27,7 @@ final class FieldSink {
     /// The fields from `offset` up to the next section came with `feature`.
     private record Section(Feature feature, int offset) {}
 
-    FieldSink(Consumer<Feature> gate) {
+    FieldWriter(Consumer<Feature> gate) {
         this.gate = gate;
     }
 
@@ -51,59 +51,59 @@ final class FieldSink {
 
     /// Declares that the following fields of this object came with a feature. Until the cluster
     /// allows the feature, the object can be stored only if these fields have their defaults.
-    FieldSink since(Feature feature) {
+    FieldWriter since(Feature feature) {
         sections.add(new Section(feature, bytes.size()));
         return this;
     }
 
     /// Declares that an older field holds a value which came with a feature, such as a new kind.
-    FieldSink uses(Feature feature, boolean isUsed) {
+    FieldWriter uses(Feature feature, boolean isUsed) {
         if (isUsed) {
             gate.accept(feature);
         }
         return this;
     }
 
-    /// Small ones of either sign are short.
-    FieldSink number(long value) {
+    /// Writes a zigzag varint.
+    FieldWriter number(long value) {
         bytes.varint((value << 1) ^ (value >> 63));
         return this;
     }
 
-    FieldSink flag(boolean value) {
+    FieldWriter flag(boolean value) {
         bytes.int8(value ? 1 : 0);
         return this;
     }
 
-    FieldSink letter(char value) {
+    FieldWriter letter(char value) {
         bytes.int8(value);
         return this;
     }
 
-    FieldSink text(String value) {
+    FieldWriter text(String value) {
         bytes.text(value);
         return this;
     }
 
-    FieldSink optional(@Nullable String value) {
+    FieldWriter optional(@Nullable String value) {
         flag(value != null);
         return value == null ? this : text(value);
     }
 
-    FieldSink numbers(Collection<Integer> values) {
+    FieldWriter numbers(Collection<Integer> values) {
         bytes.varint(values.size());
         values.forEach(this::number);
         return this;
     }
 
-    /// In the order of the keys: equal maps have equal bytes.
-    FieldSink texts(Map<String, String> values) {
+    /// Writes a map in key order, so that equal maps have equal bytes.
+    FieldWriter texts(Map<String, String> values) {
         bytes.varint(values.size());
         new TreeMap<>(values).forEach((key, value) -> text(key).text(value));
         return this;
     }
 
-    <T> FieldSink list(Collection<T> values, BiConsumer<FieldSink, T> write) {
+    <T> FieldWriter list(Collection<T> values, BiConsumer<FieldWriter, T> write) {
         bytes.varint(values.size());
         for (var value : values) {
             nested(value, write);
@@ -111,13 +111,13 @@ final class FieldSink {
         return this;
     }
 
-    <T> FieldSink optional(@Nullable T value, BiConsumer<FieldSink, T> write) {
+    <T> FieldWriter optional(@Nullable T value, BiConsumer<FieldWriter, T> write) {
         flag(value != null);
         return value == null ? this : nested(value, write);
     }
 
-    private <T> FieldSink nested(T value, BiConsumer<FieldSink, T> write) {
-        var inner = new FieldSink(gate);
+    private <T> FieldWriter nested(T value, BiConsumer<FieldWriter, T> write) {
+        var inner = new FieldWriter(gate);
         write.accept(inner, value);
         bytes.blob(inner.toByteArray());
         return this;

@@ -6,19 +6,19 @@ import dev.mainstay.sql.kind.ParameterMode;
 import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.kind.Volatility;
 
-/// A [Routine]'s fields in their stored order; new ones come last.
-final class RoutineForm {
+/// Encodes and decodes a [Routine]. Part of the disk format: new fields come last.
+final class RoutineCodec {
 
-    private RoutineForm() {}
+    private RoutineCodec() {}
 
-    static void write(FieldSink to, Routine routine) {
+    static void write(FieldWriter to, Routine routine) {
         to.number(routine.oid())
                 .number(routine.namespace())
                 .text(routine.name())
                 .letter(routine.kind().letter())
                 .number(routine.owner())
                 .text(routine.language())
-                .list(routine.parameters(), RoutineForm::parameter)
+                .list(routine.parameters(), RoutineCodec::parameter)
                 .number(routine.returnType())
                 .flag(routine.returnsSet())
                 .letter(routine.volatility().letter())
@@ -28,13 +28,13 @@ final class RoutineForm {
                 .letter(routine.parallel().letter())
                 .text(routine.cost())
                 .text(routine.rows());
-        StoredForm.settings(to, routine.settings())
+        CatalogCodec.settings(to, routine.settings())
                 .text(routine.source())
                 .flag(routine.isStandard())
-                .list(routine.references(), RelationForm::reference);
+                .list(routine.references(), RelationCodec::reference);
     }
 
-    static Routine read(FieldSource from) {
+    static Routine read(FieldReader from) {
         return new Routine(
                 from.number(),
                 from.number(),
@@ -42,7 +42,7 @@ final class RoutineForm {
                 RoutineKind.of(from.letter()),
                 from.number(),
                 from.text(),
-                from.list(RoutineForm::parameter),
+                from.list(RoutineCodec::parameter),
                 from.number(),
                 from.flag(),
                 Volatility.of(from.letter()),
@@ -55,17 +55,17 @@ final class RoutineForm {
                 from.texts(),
                 from.text(),
                 from.flag(),
-                from.list(RelationForm::reference));
+                from.list(RelationCodec::reference));
     }
 
-    private static void parameter(FieldSink to, Parameter parameter) {
+    private static void parameter(FieldWriter to, Parameter parameter) {
         to.text(parameter.name())
                 .letter(parameter.mode().letter())
                 .number(parameter.type())
                 .optional(parameter.defaultText());
     }
 
-    private static Parameter parameter(FieldSource from) {
+    private static Parameter parameter(FieldReader from) {
         return new Parameter(
                 from.text(), ParameterMode.of(from.letter()), from.number(), from.optional());
     }

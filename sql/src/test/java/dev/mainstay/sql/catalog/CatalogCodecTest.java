@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /// The catalog's binary form is for ever: what these bytes mean never changes.
-class StoredFormTest {
+class CatalogCodecTest {
 
     private static final Routine ROUTINE =
             new Routine(
@@ -66,7 +66,7 @@ class StoredFormTest {
         for (var list : objects) {
             for (var object : list) {
                 var key = object.key().toByteArray();
-                assertThat(StoredForm.decode(key, StoredForm.encode(object, _ -> {}), 0))
+                assertThat(CatalogCodec.decode(key, CatalogCodec.encode(object, _ -> {}), 0))
                         .isEqualTo(object);
             }
         }
@@ -88,14 +88,15 @@ class StoredFormTest {
                         Objects.requireNonNull(catalog.userType(SampleCatalog.POSINT)),
                         Objects.requireNonNull(catalog.relation(SampleCatalog.ORDERS)));
 
-        var lines = objects.stream().map(StoredFormTest::golden).toList();
+        var lines = objects.stream().map(CatalogCodecTest::golden).toList();
 
         assertThat(lines).isEqualTo(lines("stored-form.golden"));
     }
 
     @Test
     void newerFields_atTheirDefaults_needNoFeature_andTakeNoBytes() {
-        var sink = new FieldSink(feature -> fail("needs " + feature)).number(0).since(Feature.SQL);
+        var sink =
+                new FieldWriter(feature -> fail("needs " + feature)).number(0).since(Feature.SQL);
         sink.number(0).flag(false).text("").optional(null).numbers(List.of()).texts(Map.of());
         assertThat(sink.uses(Feature.SQL, false).toByteArray()).containsExactly(0);
     }
@@ -104,7 +105,7 @@ class StoredFormTest {
     void aNewerField_thatIsSet_asksTheGate_alsoInANestedObject() {
         var asked = new ArrayList<Feature>();
         var bytes =
-                new FieldSink(asked::add)
+                new FieldWriter(asked::add)
                         .list(List.of(""), (to, text) -> to.since(Feature.SQL).optional(text))
                         .toByteArray();
         assertThat(asked).containsExactly(Feature.SQL);
@@ -118,14 +119,14 @@ class StoredFormTest {
         for (var line : lines("stored-form.older")) {
             var parts = line.split("=", -1);
             var key = hex.parseHex(parts[0]);
-            var object = StoredForm.decode(key, hex.parseHex(parts[1]), 0);
+            var object = CatalogCodec.decode(key, hex.parseHex(parts[1]), 0);
 
             assertThat(object).isEqualTo(SampleCatalog.VIEW.relation(SampleCatalog.ORDERS));
         }
     }
 
     private static List<String> lines(String name) throws IOException {
-        try (var file = StoredFormTest.class.getResourceAsStream(name)) {
+        try (var file = CatalogCodecTest.class.getResourceAsStream(name)) {
             assertThat(file).as(name).isNotNull();
             return new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
         }
@@ -135,6 +136,6 @@ class StoredFormTest {
         var hex = HexFormat.of();
         return hex.formatHex(object.key().bytes())
                 + "="
-                + hex.formatHex(StoredForm.encode(object, feature -> fail("needs " + feature)));
+                + hex.formatHex(CatalogCodec.encode(object, feature -> fail("needs " + feature)));
     }
 }

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a [FieldSink] wrote. Behind the last field everything is absent: 0, false, empty; so
-/// an object that was written before a field existed has that field's default.
-final class FieldSource {
+/// Reads what a [FieldWriter] wrote. Past the end every field reads as its default (0, false,
+/// empty), so an object that was stored before a field existed still decodes.
+final class FieldReader {
 
     private final ByteSource bytes;
 
-    FieldSource(ByteBuffer bytes) {
+    FieldReader(ByteBuffer bytes) {
         this.bytes = new ByteSource(bytes);
     }
 
@@ -71,7 +71,7 @@ final class FieldSource {
         return java.util.Collections.unmodifiableMap(values);
     }
 
-    <T> List<T> list(Function<FieldSource, T> read) {
+    <T> List<T> list(Function<FieldReader, T> read) {
         var values = new ArrayList<T>();
         for (int left = count(); left > 0; left--) {
             values.add(nested(read));
@@ -79,7 +79,7 @@ final class FieldSource {
         return List.copyOf(values);
     }
 
-    <T> @Nullable T optional(Function<FieldSource, T> read) {
+    <T> @Nullable T optional(Function<FieldReader, T> read) {
         return flag() ? nested(read) : null;
     }
 
@@ -87,7 +87,7 @@ final class FieldSource {
         return isAtEnd() ? 0 : bytes.count(1);
     }
 
-    private <T> T nested(Function<FieldSource, T> read) {
-        return read.apply(new FieldSource(ByteBuffer.wrap(bytes.blob())));
+    private <T> T nested(Function<FieldReader, T> read) {
+        return read.apply(new FieldReader(ByteBuffer.wrap(bytes.blob())));
     }
 }

@@ -11,29 +11,29 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The stored values of the catalog: a byte that says the format, then the object's fields in the
-/// order written here for ever; new ones come last. What kind of object it is, the key says.
-public final class StoredForm {
+/// Encodes and decodes catalog objects. Part of the disk format: a format byte, then the object's
+/// fields in a fixed order, new ones last. The key says what kind of object a value is.
+public final class CatalogCodec {
 
-    /// Where a built-in object was dropped.
+    /// The format byte of a tombstone, which marks a dropped built-in object.
     private static final int ABSENT = 0;
 
     private static final int FIRST = 1;
 
     private static final byte[] TOMBSTONE = {ABSENT};
 
-    private StoredForm() {}
+    private CatalogCodec() {}
 
     static byte[] absent() {
         return TOMBSTONE.clone();
     }
 
-    /// @param gate hears of each feature that the object uses, and throws to refuse it
+    /// @param gate receives each feature that the object uses, and throws to refuse it
     static byte[] encode(CatalogObject object, Consumer<Feature> gate) {
-        var to = new FieldSink(gate).letter((char) FIRST);
+        var to = new FieldWriter(gate).letter((char) FIRST);
         switch (object) {
-            case Relation relation -> RelationForm.write(to, relation);
-            case Routine routine -> RoutineForm.write(to, routine);
+            case Relation relation -> RelationCodec.write(to, relation);
+            case Routine routine -> RoutineCodec.write(to, routine);
             case UserType type -> type(to, type);
             case Namespace n -> to.number(n.oid()).text(n.name()).number(n.owner());
             case Role role -> role(to, role);
@@ -46,12 +46,12 @@ public final class StoredForm {
                     to.number(g.catalog())
                             .number(g.object())
                             .number(g.column())
-                            .list(g.list(), StoredForm::grant);
+                            .list(g.list(), CatalogCodec::grant);
             case DefaultGrants g ->
                     to.number(g.role())
                             .number(g.namespace())
                             .letter(g.letter())
-                            .list(g.list(), StoredForm::grant);
+                            .list(g.list(), CatalogCodec::grant);
             case RoleMembership m ->
                     to.number(m.role()).number(m.member()).number(m.grantor()).flag(m.isAdmin());
             case RoleSettings s -> settings(to.number(s.database()).number(s.role()), s.values());
@@ -59,7 +59,7 @@ public final class StoredForm {
                     to.number(s.relation())
                             .number(s.rows())
                             .number(s.analyzed())
-                            .list(s.columns(), StoredForm::statistics);
+                            .list(s.columns(), CatalogCodec::statistics);
             case Extension e ->
                     to.number(Extension.toStored(e.oid()))
                             .text(e.name())
@@ -70,7 +70,7 @@ public final class StoredForm {
         return to.toByteArray();
     }
 
-    /// The object, or null where it says that a built-in one was dropped.
+    /// Returns the object, or null for the tombstone of a built-in object.
     public static @Nullable CatalogObject decode(byte[] key, byte[] value, int offset) {
         int format = value[offset];
         if (format == ABSENT) {
@@ -79,10 +79,10 @@ public final class StoredForm {
         if (format != FIRST) {
             throw new IllegalStateException("a newer version wrote the catalog: format " + format);
         }
-        var from = new FieldSource(ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
+        var from = new FieldReader(ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
         return switch ((char) key[1]) {
-            case CatalogPrefix.RELATION -> RelationForm.read(from);
-            case CatalogPrefix.ROUTINE -> RoutineForm.read(from);
+            case CatalogPrefix.RELATION -> RelationCodec.read(from);
+            case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
             case CatalogPrefix.TYPE -> type(from);
             case CatalogPrefix.SCHEMA -> new Namespace(from.number(), from.text(), from.number());
             case CatalogPrefix.ROLE -> role(from);
@@ -93,13 +93,13 @@ public final class StoredForm {
                             from.number(),
                             from.number(),
                             from.number(),
-                            from.list(StoredForm::grant));
+                            from.list(CatalogCodec::grant));
             case CatalogPrefix.DEFAULT_GRANTS ->
                     new DefaultGrants(
                             from.number(),
                             from.number(),
                             DefaultGrants.kindOf(from.letter()),
-                            from.list(StoredForm::grant));
+                            from.list(CatalogCodec::grant));
             case CatalogPrefix.ROLE_MEMBERSHIP ->
                     new RoleMembership(from.number(), from.number(), from.number(), from.flag());
             case CatalogPrefix.ROLE_SETTINGS ->
@@ -109,7 +109,7 @@ public final class StoredForm {
                             from.number(),
                             from.int64(),
                             from.int64(),
-                            from.list(StoredForm::statistics));
+                            from.list(CatalogCodec::statistics));
             case CatalogPrefix.EXTENSION ->
                     new Extension(
                             Extension.fromStored(from.number()),
@@ -121,8 +121,8 @@ public final class StoredForm {
         };
     }
 
-    /// Parameters with their values. An older build would not apply a value that it does not know.
-    static FieldSink settings(FieldSink to, Map<String, String> values) {
+    /// Writes settings. A value that an older build would not apply is gated by its feature.
+    static FieldWriter settings(FieldWriter to, Map<String, String> values) {
         values.forEach((name, value) ->
                 to.uses(
                         Feature.ROUTE_ON_DEMOTE,
@@ -130,41 +130,41 @@ public final class StoredForm {
         return to.texts(values);
     }
 
-    private static void statistics(FieldSink to, TableStatistics.Column column) {
+    private static void statistics(FieldWriter to, TableStatistics.Column column) {
         to.number(column.attribute())
                 .text(Double.toString(column.nullFraction()))
                 .number(column.width())
                 .text(Double.toString(column.distinct()))
                 .text(Double.toString(column.correlation()))
-                .list(column.common(), FieldSink::text)
+                .list(column.common(), FieldWriter::text)
                 .list(column.frequencies(), (sink, value) -> sink.text(Double.toString(value)))
-                .list(column.histogram(), FieldSink::text);
+                .list(column.histogram(), FieldWriter::text);
     }
 
-    private static TableStatistics.Column statistics(FieldSource from) {
+    private static TableStatistics.Column statistics(FieldReader from) {
         return new TableStatistics.Column(
                 from.number(),
                 Double.parseDouble(from.text()),
                 from.number(),
                 Double.parseDouble(from.text()),
                 Double.parseDouble(from.text()),
-                from.list(FieldSource::text),
+                from.list(FieldReader::text),
                 from.list(source -> Double.parseDouble(source.text())),
-                from.list(FieldSource::text));
+                from.list(FieldReader::text));
     }
 
-    private static void grant(FieldSink to, Grants.Grant grant) {
+    private static void grant(FieldWriter to, Grants.Grant grant) {
         to.number(grant.grantee())
                 .number(grant.grantor())
                 .text(grant.privileges())
                 .text(grant.options());
     }
 
-    private static Grants.Grant grant(FieldSource from) {
+    private static Grants.Grant grant(FieldReader from) {
         return new Grants.Grant(from.number(), from.number(), from.text(), from.text());
     }
 
-    private static void role(FieldSink to, Role role) {
+    private static void role(FieldWriter to, Role role) {
         to.number(role.oid())
                 .text(role.name())
                 .flag(role.isSuperuser())
@@ -176,10 +176,10 @@ public final class StoredForm {
                 .flag(role.bypassesRowSecurity())
                 .number(role.connectionLimit())
                 .optional(role.password())
-                .optional(role.validUntil(), FieldSink::number);
+                .optional(role.validUntil(), FieldWriter::number);
     }
 
-    private static Role role(FieldSource from) {
+    private static Role role(FieldReader from) {
         return new Role(
                 from.number(),
                 from.text(),
@@ -192,29 +192,29 @@ public final class StoredForm {
                 from.flag(),
                 from.number(),
                 from.optional(),
-                from.optional(FieldSource::int64));
+                from.optional(FieldReader::int64));
     }
 
-    private static void type(FieldSink to, UserType type) {
+    private static void type(FieldWriter to, UserType type) {
         to.number(type.oid())
                 .number(type.namespace())
                 .text(type.name())
                 .letter(type.kind().letter())
                 .number(type.owner())
                 .number(type.array())
-                .list(type.labels(), StoredForm::label)
+                .list(type.labels(), CatalogCodec::label)
                 .number(type.base())
                 .number(type.baseTypmod())
                 .number(type.dimensions())
                 .number(type.collation())
                 .flag(type.isNotNull())
                 .optional(type.defaultText())
-                .list(type.checks(), StoredForm::check)
+                .list(type.checks(), CatalogCodec::check)
                 .since(Feature.DOMAIN_REFERENCES)
-                .list(type.references(), RelationForm::reference);
+                .list(type.references(), RelationCodec::reference);
     }
 
-    private static UserType type(FieldSource from) {
+    private static UserType type(FieldReader from) {
         return new UserType(
                 from.number(),
                 from.number(),
@@ -222,18 +222,18 @@ public final class StoredForm {
                 TypeKind.of(from.letter()),
                 from.number(),
                 from.number(),
-                from.list(StoredForm::label),
+                from.list(CatalogCodec::label),
                 from.number(),
                 from.number(),
                 from.number(),
                 from.number(),
                 from.flag(),
                 from.optional(),
-                from.list(StoredForm::check),
-                from.list(RelationForm::reference));
+                from.list(CatalogCodec::check),
+                from.list(RelationCodec::reference));
     }
 
-    private static void label(FieldSink to, EnumValue label) {
+    private static void label(FieldWriter to, EnumValue label) {
         to.number(label.oid())
                 .number(Float.floatToIntBits(label.order()))
                 .text(label.label())
@@ -241,21 +241,21 @@ public final class StoredForm {
                 .text(label.fraction());
     }
 
-    private static EnumValue label(FieldSource from) {
+    private static EnumValue label(FieldReader from) {
         int oid = from.number();
         float order = Float.intBitsToFloat(from.number());
         var label = from.text();
         return new EnumValue(oid, order, from.text(), label);
     }
 
-    private static void check(FieldSink to, UserType.Check check) {
+    private static void check(FieldWriter to, UserType.Check check) {
         to.number(check.oid())
                 .text(check.name())
                 .text(check.expression())
                 .flag(check.isValidated());
     }
 
-    private static UserType.Check check(FieldSource from) {
+    private static UserType.Check check(FieldReader from) {
         return new UserType.Check(from.number(), from.text(), from.text(), from.flag());
     }
 }
