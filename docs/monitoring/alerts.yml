@@ -1,5 +1,5 @@
 # Prometheus' rules for Mainstay. Scrape /metrics of every node, as one job for each cluster whose name
-# begins with "mainstay": operations.md has the configuration. alerts-test.yml tests these rules.
+# begins with "mainstay": ../monitor.md has the configuration. alerts-test.yml tests these rules.
 groups:
   - name: mainstay
     rules:

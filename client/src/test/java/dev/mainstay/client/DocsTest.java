@@ -22,14 +22,7 @@ class DocsTest {
     @TempDir Path folder;
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "README.md",
-                "docs/keys.md",
-                "docs/security.md",
-                "docs/sql.md",
-                "client/DESIGN.md"
-            })
+    @ValueSource(strings = {"docs/reference/sdk.md", "client/DESIGN.md"})
     void examples_compileAsTheyStand(String page) throws IOException, URISyntaxException {
         var examples = EXAMPLE.matcher(Files.readString(Path.of("..", page)));
         var source = new StringBuilder("import dev.mainstay.client.*;\n");

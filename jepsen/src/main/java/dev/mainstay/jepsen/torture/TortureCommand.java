@@ -30,10 +30,11 @@ import picocli.CommandLine.Option;
         name = "mainstay torture",
         mixinStandardHelpOptions = true,
         description = {
-            "Breaks a cluster and proves that it did not lie.",
+            "Tests a cluster under faults.",
             "",
-            "Starts a throw-away cluster, lets clients work while faults are made, and judges what"
-                    + " they saw. Exit code 0 only if the verdict is VALID."
+            "Starts a throw-away cluster, runs clients while it injects"
+                    + " faults, and checks what the clients saw. Exits with 0 only if"
+                    + " the verdict is VALID."
         })
 final class TortureCommand implements Callable<Integer> {
 
@@ -49,7 +50,7 @@ final class TortureCommand implements Callable<Integer> {
             names = "--workload",
             split = ",",
             paramLabel = "NAME",
-            description = "What clients do, one or several of --list (default: all).")
+            description = "The workloads to run, from --list (default: all).")
     private @Nullable List<String> workloads;
 
     @Option(
@@ -57,8 +58,8 @@ final class TortureCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "Faults, families or kinds of --list, or none (default: all; with --endpoints"
-                            + " none).")
+                    "The faults to inject: families or kinds from --list, or none"
+                            + " (default: all; with --endpoints none).")
     private @Nullable List<String> nemeses;
 
     @Option(
@@ -78,13 +79,19 @@ final class TortureCommand implements Callable<Integer> {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Of all choices (default: by chance).")
+            description = "The seed of all random choices (default: random).")
     private @Nullable Long seed;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "1 to 9 (default: 3).")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Number of nodes, 1 to 9 (default: 3).")
     private @Nullable Integer nodes;
 
-    @Option(names = "--mutant", paramLabel = "NAME", description = "Plants a bug, to be found.")
+    @Option(
+            names = "--mutant",
+            paramLabel = "NAME",
+            description = "Plants a deliberate bug that the run must find.")
     private @Nullable String mutant;
 
     @Option(
@@ -92,9 +99,10 @@ final class TortureCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "HOST:PORT",
             description =
-                    "The gRPC addresses of a running cluster, used instead of a throw-away one. No"
-                            + " fault is made but, if asked for, transfer. Keys have a prefix of"
-                            + " their own and are removed at the end.")
+                    "The gRPC addresses of a running cluster to test instead of a"
+                            + " throw-away one. The only fault allowed is --nemesis transfer."
+                            + " The test's keys have their own prefix and are removed at the"
+                            + " end.")
     private @Nullable List<String> endpoints;
 
     @Option(
@@ -118,15 +126,15 @@ final class TortureCommand implements Callable<Integer> {
             description = "The run's folder (default: jepsen/target/runs/<utc>-<seed>).")
     private @Nullable Path folder;
 
-    @Option(names = "--list", description = "Prints what there is, and ends.")
+    @Option(names = "--list", description = "Lists the workloads and faults, and exits.")
     private boolean lists;
 
     @Option(
             names = "--check",
             paramLabel = "DIR",
             description =
-                    "Judges the history in a run's folder again, without a cluster. With --out, a"
-                            + " report goes there.")
+                    "Checks the history in a run's folder again, without a cluster."
+                            + " With --out, writes a report there.")
     private @Nullable Path checked;
 
     TortureCommand(PrintStream out) {

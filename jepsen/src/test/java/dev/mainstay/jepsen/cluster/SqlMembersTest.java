@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Changing the members by SQL, as "Members" in `docs/failover.md` tells it.
+/// Changing the members by SQL, as `docs/replace-a-node.md` describes.
 @Tag("blackbox")
 @Tag("long")
 class SqlMembersTest {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         description = {
             "Writes all data of a running cluster, SQL tables and keys, into one file.",
-            "It is one moment's state, and comes back with: mainstay restore."
+            "The file is a consistent snapshot. Restore it with: mainstay" + " restore."
         })
 final class BackupCommand implements Callable<Integer> {
 
@@ -36,7 +36,7 @@ final class BackupCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             defaultValue = StatusCommand.ENDPOINTS,
             showDefaultValue = picocli.CommandLine.Help.Visibility.ALWAYS,
-            description = "gRPC addresses of nodes; the first that can gives the backup.")
+            description = "gRPC addresses of nodes. The first that answers is used.")
     private List<String> endpoints = List.of();
 
     @Mixin private ConnectionOptions access = new ConnectionOptions();

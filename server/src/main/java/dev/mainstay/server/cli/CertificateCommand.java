@@ -15,37 +15,37 @@ import picocli.CommandLine.Parameters;
         name = "certificate",
         mixinStandardHelpOptions = true,
         description = {
-            "Writes NAME.crt, NAME.key and ca.crt: with them a client speaks to the cluster.",
-            "With --revoke it takes back a client's or a node's certificate."
+            "Issues a client certificate: writes NAME.crt, NAME.key and ca.crt.",
+            "With --revoke it revokes a client's or a node's certificate."
         })
 final class CertificateCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "NAME",
             arity = "0..1",
-            description = "The client's name, as of a user or a role.")
+            description = "The user that the certificate identifies.")
     private @Nullable String name;
 
     @Option(
             names = "--revoke",
             paramLabel = "CRT",
             description =
-                    "The certificate to take back, for good; copies of all are in tls/issued in the"
-                            + " data directory.")
+                    "The certificate to revoke. This cannot be undone. The data"
+                            + " directory has copies in tls/issued.")
     private @Nullable Path revoked;
 
     @Option(
             names = "--config",
             required = true,
             paramLabel = "FILE",
-            description = "The configuration of a member on this machine.")
+            description = "The node.conf of a member on this machine.")
     private Path file = Path.of("");
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
             defaultValue = ".",
-            description = "Where to write them; default: here.")
+            description = "Folder for the three files (default: the current folder).")
     private Path folder = Path.of("");
 
     @Override

@@ -12,8 +12,11 @@ import picocli.CommandLine.Command;
         name = "mainstay",
         mixinStandardHelpOptions = true,
         versionProvider = VersionProvider.class,
-        description = "A replicated key-value database.",
-        footer = "%nTo attack a cluster and judge it: mainstay torture --help",
+        description = "A replicated database that speaks PostgreSQL's SQL and etcd's API.",
+        footer =
+                "%nTo try it on this machine:       mainstay cluster start%nTo"
+                        + " test a cluster under faults:  mainstay torture --help%nThe"
+                        + " manual begins at docs/README.md.",
         subcommands = HelpCommand.class)
 public final class Cli {
 

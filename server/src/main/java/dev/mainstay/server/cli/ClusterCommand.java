@@ -18,7 +18,7 @@ import picocli.CommandLine.ScopeType;
         mixinStandardHelpOptions = true,
         subcommands = HelpCommand.class,
         synopsisSubcommandLabel = "VERB",
-        description = "Runs a cluster of processes on this machine.")
+        description = "Runs a cluster on this machine, for development and tests.")
 final class ClusterCommand {
 
     private final NodeStarter starter;
@@ -27,7 +27,8 @@ final class ClusterCommand {
             names = "--dir",
             paramLabel = "DIR",
             scope = ScopeType.INHERIT,
-            description = "The cluster's folder; .cluster in the checkout if not given.")
+            description =
+                    "The cluster's folder (default: .cluster in the checkout or" + " archive).")
     private @Nullable Path directory;
 
     ClusterCommand(NodeStarter starter) {
@@ -37,28 +38,32 @@ final class ClusterCommand {
     @Command(
             name = "start",
             mixinStandardHelpOptions = true,
-            description = "Makes the cluster if there is none, starts it, waits for a leader.")
+            description =
+                    "Creates the cluster if there is none, starts it, and waits for" + " a leader.")
     int start(
-            @Option(names = "--nodes", paramLabel = "N", description = "Nodes; default 3.")
+            @Option(
+                            names = "--nodes",
+                            paramLabel = "N",
+                            description = "Number of nodes (default: 3).")
                     @Nullable Integer nodes,
             @Option(
                             names = "--base-port",
                             paramLabel = "PORT",
                             description =
-                                    "First port of node 0; each further node is 10 higher. In"
-                                            + " order: SQL, gRPC, Raft, HTTP; default 7400.")
+                                    "SQL port of node 0 (default: 7400). Its gRPC, Raft and HTTP"
+                                            + " ports follow. Each further node adds 10.")
                     @Nullable Integer basePort,
             @Option(
                             names = "--set",
                             paramLabel = "KEY=VALUE",
                             description =
-                                    "A setting for all nodes: any but node.* and ports; see:"
+                                    "A setting for all nodes, except node.* and ports. See:"
                                             + " mainstay settings.")
                     @Nullable Map<String, String> settings,
             @Option(
                             names = "--from",
                             paramLabel = "FILE",
-                            description = "A backup with whose data the new cluster begins.")
+                            description = "A backup to restore into the new cluster.")
                     @Nullable Path backup)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var checked = settings == null ? Map.<String, String>of() : checked(settings);
@@ -80,7 +85,9 @@ final class ClusterCommand {
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Prints one line per node; what a node that is down said last.")
+            description =
+                    "Prints one line per node, and the last journal line of each"
+                            + " node that is down.")
     int status() throws CommandFailure, BadConfig, IOException {
         return cluster().status();
     }
@@ -88,7 +95,8 @@ final class ClusterCommand {
     @Command(
             name = "stop",
             mixinStandardHelpOptions = true,
-            description = "Stops all nodes: SIGTERM, after 20 s SIGKILL.")
+            description =
+                    "Stops all nodes with SIGTERM, after 20 s with SIGKILL. Keeps" + " the data.")
     int stop() throws CommandFailure, BadConfig, IOException, InterruptedException {
         return cluster().stop();
     }
@@ -126,7 +134,7 @@ final class ClusterCommand {
     @Command(
             name = "resume",
             mixinStandardHelpOptions = true,
-            description = "Lets a paused node N go on.")
+            description = "Lets the paused node N continue.")
     int resume(@Parameters(paramLabel = "N") int number)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         cluster().node(number).signal("CONT");
@@ -147,12 +155,12 @@ final class ClusterCommand {
             name = "recover",
             mixinStandardHelpOptions = true,
             description = {
-                "When a majority is lost for good: makes a new cluster out of node N's data.",
+                "Creates a new cluster from node N's data, after a majority is" + " lost for good.",
                 "The other nodes are erased and join it."
             })
     int recover(
             @Parameters(paramLabel = "N") int number,
-            @Option(names = "--yes", description = "Do not ask.") boolean isAgreed)
+            @Option(names = "--yes", description = "Do not ask for confirmation.") boolean isAgreed)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var cluster = cluster();
         return cluster.recover(cluster.node(number), isAgreed);

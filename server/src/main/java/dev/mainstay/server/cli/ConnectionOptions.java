@@ -40,27 +40,32 @@ final class ConnectionOptions {
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "Speak TLS, to nodes that the certificates in this PEM file vouch for.")
+            description =
+                    "Use TLS, and verify the nodes with the certificate authority"
+                            + " in this PEM file.")
     private @Nullable Path authority;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "The certificate to show.")
+    @Option(names = "--cert", paramLabel = "FILE", description = "The client certificate.")
     private @Nullable Path certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Its private key.")
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "The private key of the client certificate.")
     private @Nullable Path key;
 
     @Option(
             names = "--user",
             paramLabel = "NAME[:PASSWORD]",
-            description = "Sign on; a password that is not given is asked for.")
+            description = "Log in as this user. Prompts for a missing password.")
     private @Nullable String user;
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "Ask this machine's node with this configuration, as its administrator. Needs"
-                            + " the right to read its data directory.")
+                    "Connect to the node with this node.conf, as an administrator."
+                            + " You must be able to read its data directory.")
     private @Nullable Path config;
 
     private @Nullable Path directory;

@@ -20,7 +20,10 @@ final class HelpCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
-    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "The command, as typed.")
+    @Parameters(
+            paramLabel = "COMMAND",
+            arity = "0..*",
+            description = "The command to explain, such as: cluster start")
     private List<String> words = List.of();
 
     @Override

@@ -20,11 +20,11 @@ import picocli.CommandLine.Option;
         name = "recover",
         mixinStandardHelpOptions = true,
         description = {
-            "Makes a new cluster of one out of the data of a node whose cluster has lost its"
-                    + " majority for good.",
-            "Stop the node first. Where several are left, choose the one with the greatest term,"
-                    + " then the greatest log index, which this command says before it asks.",
-            "On a cluster of this machine: mainstay cluster recover N."
+            "Creates a new cluster from one node's data, after a majority" + " is lost for good.",
+            "Stop the node first. If several nodes are left, choose the one"
+                    + " with the highest term, then the highest log index. This"
+                    + " command prints both before it asks for confirmation.",
+            "For a cluster on this machine, use: mainstay cluster recover N."
         })
 final class RecoverCommand implements Callable<Integer> {
 
@@ -34,10 +34,10 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--config",
             required = true,
             paramLabel = "FILE",
-            description = "The node's configuration.")
+            description = "The node's node.conf.")
     private Path file = Path.of("");
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean isAgreed;
 
     RecoverCommand(NodeStarter starter) {

@@ -20,9 +20,11 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Makes a new cluster that holds what a backup holds.",
-            "With --dir it runs on this machine, as by: mainstay cluster start --from FILE.",
-            "With --config it begins with one node, which you start then; the others join it."
+            "Creates a new cluster from a backup.",
+            "With --dir it starts a cluster on this machine, like: mainstay"
+                    + " cluster start --from FILE.",
+            "With --config it fills the first node's data directory. Start"
+                    + " that node, then join the others."
         })
 final class RestoreCommand implements Callable<Integer> {
 
@@ -30,7 +32,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "FILE",
-            description = "What mainstay backup has written, or etcdctl snapshot save.")
+            description = "A file from mainstay backup or etcdctl snapshot save.")
     private Path file = Path.of("");
 
     @ArgGroup(multiplicity = "1")
@@ -46,26 +48,30 @@ final class RestoreCommand implements Callable<Integer> {
         @Option(
                 names = "--config",
                 paramLabel = "CONF",
-                description = "Configuration of the first node; its data directory must be empty.")
+                description = "The first node's node.conf. Its data directory must be empty.")
         private @Nullable Path config;
 
-        @Option(names = "--check", description = "Only read the backup, and say what it is.")
+        @Option(names = "--check", description = "Only verify the backup, and describe it.")
         private boolean isChecking;
     }
 
-    @Option(names = "--nodes", paramLabel = "N", description = "With --dir: nodes; default 3.")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "With --dir: number of nodes (default: 3).")
     private @Nullable Integer nodes;
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
-            description = "With --dir: first port of node 0; default 7400.")
+            description = "With --dir: SQL port of node 0 (default: 7400).")
     private @Nullable Integer basePort;
 
     @Option(
             names = "--tls",
             description =
-                    "With --config: make certificates though only this machine reaches the node.")
+                    "With --config: create certificates even if the node listens on"
+                            + " loopback only.")
     private boolean isEncrypted;
 
     RestoreCommand(NodeStarter starter) {

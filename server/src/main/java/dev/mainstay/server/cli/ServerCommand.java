@@ -42,18 +42,19 @@ final class ServerCommand implements Callable<Integer> {
 
     private final NodeStarter starter;
 
-    @Option(names = "--config", paramLabel = "FILE", description = "The node's configuration.")
+    @Option(names = "--config", paramLabel = "FILE", description = "The node's node.conf.")
     private @Nullable Path file;
 
     @Option(
             names = "--join",
             paramLabel = "HOST:PORT",
-            description = "Join the running cluster that has a node with this gRPC address.")
+            description = "First start: join the cluster of the node with this gRPC address.")
     private @Nullable String join;
 
     @Option(
             names = "--init",
-            description = "Begin a new cluster of which this node is the only member.")
+            description =
+                    "First start: create a new cluster with this node as its only" + " member.")
     private boolean isFirst;
 
     @Option(names = "--print-settings", description = "The same as: mainstay settings")
@@ -62,20 +63,23 @@ final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "NAME[:PASSWORD]",
-            description = "With --join: a user who may add members, once the cluster has users.")
+            description =
+                    "With --join: an administrator, if the cluster has passwords" + " and no TLS.")
     private @Nullable String user;
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
             description =
-                    "With --join: what `mainstay token` has said on a member; brings certificates.")
+                    "With --join: a token from `mainstay token`, with which this"
+                            + " node gets its certificate.")
     private @Nullable String token;
 
     @Option(
             names = "--tls",
             description =
-                    "With --init: make certificates though only this machine reaches the node.")
+                    "With --init: create certificates even if the node listens on"
+                            + " loopback only.")
     private boolean isEncrypted;
 
     ServerCommand(NodeStarter starter) {

@@ -10,7 +10,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "settings",
         mixinStandardHelpOptions = true,
-        description = "Prints every setting with type, default, range and meaning.")
+        description =
+                "Prints every setting of node.conf with its type, default," + " range and meaning.")
 final class SettingsCommand implements Callable<Integer> {
 
     @Option(names = "--conf", description = "Print a configuration file that sets the defaults.")

@@ -29,7 +29,7 @@ final class StatusCommand implements Callable<Integer> {
             paramLabel = "HOST:PORT",
             defaultValue = ENDPOINTS,
             showDefaultValue = picocli.CommandLine.Help.Visibility.ALWAYS,
-            description = "gRPC addresses of nodes; the first that answers is asked.")
+            description = "gRPC addresses of nodes. The first that answers is used.")
     private List<String> endpoints = List.of();
 
     /// The cluster serves, but somebody must look at it. Exit code 2 is a mistyped command.

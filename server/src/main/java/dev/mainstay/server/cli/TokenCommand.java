@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
         name = "token",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints a token with which one new host can join within an hour:",
-            "mainstay server --config FILE --join HOST:PORT --token TOKEN"
+            "Prints a token with which one new host can join within an hour.",
+            "On that host, run: mainstay server --config FILE --join" + " HOST:PORT --token TOKEN"
         })
 final class TokenCommand implements Callable<Integer> {
 
@@ -24,21 +24,23 @@ final class TokenCommand implements Callable<Integer> {
             names = "--config",
             required = true,
             paramLabel = "FILE",
-            description = "The configuration of a member on this machine.")
+            description = "The node.conf of a member on this machine.")
     private Path file = Path.of("");
 
     @Option(
             names = "--new",
             description =
-                    "First make an authority, for a cluster that has run without: then restart this"
-                            + " node, and the others with --join and their tokens.")
+                    "First create a certificate authority, for a cluster that has"
+                            + " none. Then restart this node, and restart each other node"
+                            + " with --join and a token.")
     private boolean isNew;
 
     @Option(
             names = "--rotate",
             description =
-                    "First replace the authority, whose keys may have been stolen. The old one is"
-                            + " trusted until you end it.")
+                    "First replace the certificate authority, if its keys may have"
+                            + " been stolen. The old one stays trusted until you remove it"
+                            + " from tls/ca.crt and tls/clients.crt.")
     private boolean isRotating;
 
     @Override

@@ -62,13 +62,13 @@ public final class NodeSettings {
                         "node.directory",
                         new SettingType.Text(".+", "a folder; relative to the configuration file"),
                         "data",
-                        "Where this node keeps everything; no two nodes may share it."),
+                        "The data directory. No two nodes may share it."),
                 derived(
                         "node.group",
                         new SettingType.Text("[0-9a-f]{16}", "16 hexadecimal digits"),
                         "any",
-                        "Number of the group that the data must belong to; other data is"
-                                + " refused."));
+                        "Id of the cluster that the data must belong to. The node"
+                                + " refuses other data."));
     }
 
     private static List<NodeSetting> addresses() {
@@ -77,13 +77,14 @@ public final class NodeSettings {
                         "listen.host",
                         HOST,
                         "127.0.0.1",
-                        "Address that all ports are bound to; 0.0.0.0 = every interface."),
+                        "Address on which all four ports listen; 0.0.0.0 means every"
+                                + " interface."),
                 of("listen.sql_port", PORT, "7400", "Port for PostgreSQL clients."),
                 derived(
                         "listen.grpc_port",
                         PORT,
                         "listen.sql_port + 1",
-                        "Port for etcd clients, Mainstay's gRPC, and the other nodes."),
+                        "Port for etcd clients, the SDK, and calls between the nodes."),
                 derived(
                         "listen.raft_port",
                         PORT,
@@ -127,48 +128,52 @@ public final class NodeSettings {
                         "ha.election_timeout",
                         time(Duration.ofMillis(300), Duration.ofSeconds(50)),
                         "1s",
-                        "A follower calls an election when the leader has been silent for 0.6 to 1"
-                                + " times this. The same on all nodes."),
+                        "A follower starts an election when the leader has been silent"
+                                + " for 0.6 to 1 times this long. Set it to the same value on all"
+                                + " nodes."),
                 of(
                         "ha.freshness_interval",
                         time(Duration.ofMillis(10), Duration.ofSeconds(60)),
                         "100ms",
-                        "How often a node proves how fresh its state is while bounded reads come;"
-                                + " ten times as rarely while none do."),
+                        "How often a node asks the leader how stale its data is while"
+                                + " it serves bounded reads. Otherwise it asks a tenth as often."),
                 of(
                         "ha.disk_stall_timeout",
                         time(Duration.ofMillis(500), Duration.ofMinutes(1)),
                         "2s",
-                        "How long a write of the log may hang before a leader gives up leadership;"
-                                + " after 15 times as long the node halts."),
+                        "How long a write to the Raft log may hang before a leader"
+                                + " steps down. After 15 times as long, the node halts."),
                 of(
                         "ha.history_retention",
                         time(Duration.ofSeconds(1), Duration.ofDays(3650)),
                         "24h",
-                        "How long old versions stay readable."),
+                        "How long old versions of rows and keys stay readable, for"
+                                + " watches and the change feed."),
                 of(
                         "ha.history_retention_bytes",
                         new SettingType.Bytes(MIB, 1024 * TIB),
                         "16 GiB",
-                        "Above this size, old versions go before ha.history_retention is over;"
-                                + " those in the last 64 MiB of log do not."),
+                        "When history exceeds this size, old versions are discarded"
+                                + " before ha.history_retention is over. Versions from the last"
+                                + " 64 MiB of the Raft log are kept."),
                 of(
                         "ha.outcome_retention",
                         time(Duration.ofSeconds(1), Duration.ofDays(30)),
                         "1h",
-                        "How long the result of a transaction is kept. Within this time a client"
-                                + " can safely retry it."),
+                        "How long the outcome of a transaction is kept. Within this"
+                                + " time a client can safely retry the transaction."),
                 of(
                         "ha.outcome_retention_records",
                         new SettingType.Whole(1_000, 1_000_000_000),
                         "10000000",
-                        "Outcomes go sooner when there are more than this."),
+                        "When there are more outcomes than this, the oldest are"
+                                + " discarded before ha.outcome_retention is over."),
                 of(
                         "ha.snapshot_rate_limit",
                         new SettingType.Bytes(64 * KIB, 100 * GIB),
                         "64 MiB",
-                        "Bytes per second that this node sends to a member that fetches the whole"
-                                + " state."));
+                        "Bytes per second that this node sends to a member that fetches"
+                                + " a full copy of the data."));
     }
 
     private static List<NodeSetting> disk() {
@@ -178,51 +183,53 @@ public final class NodeSettings {
                         // The last segment is read into memory at startup.
                         new SettingType.Bytes(64 * KIB, 128 * MIB),
                         "32 MiB",
-                        "Size at which a file of the log is closed; the log is purged by files."),
+                        "Size of one file of the Raft log. The log is purged in whole" + " files."),
                 of(
                         "log.kept_bytes",
                         new SettingType.Bytes(0, 100 * TIB),
                         "128 MiB",
-                        "Log kept behind the checkpoint, so that a member that was away for a"
-                                + " short time need not fetch the whole state; at most a"
-                                + " thousandth of disk.reserve while the disk is nearly full."),
+                        "Raft log that is kept behind the checkpoint, so that a member"
+                                + " that was briefly away needs no full copy. On a nearly full"
+                                + " disk, at most a thousandth of disk.reserve is kept."),
                 of(
                         "log.kept_entries",
                         new SettingType.Whole(0, 100_000_000),
                         "50000",
-                        "Of log.kept_bytes no more is kept than holds so many entries."),
+                        "Most entries of the Raft log that are kept behind the"
+                                + " checkpoint; a second limit beside log.kept_bytes."),
                 of(
                         "log.checkpoint_bytes",
                         new SettingType.Bytes(64 * KIB, 64 * GIB),
                         "64 MiB",
-                        "Bytes of log after which the state is flushed and the log purged; bounds"
-                                + " the replay at start."),
+                        "Bytes of Raft log after which the node flushes its data and"
+                                + " purges the log. This bounds the replay at a start."),
                 of(
                         "disk.reserve",
                         new SettingType.Bytes(0, 100 * TIB),
                         "1 GB",
-                        "Free space below which this node hands leadership over and, while it"
-                            + " leads, refuses writes and forgets old versions early. Deletes may"
-                            + " use half of it, compactions all but an eighth."),
+                        "Disk space to leave free. With less, a leader hands over its"
+                                + " leadership if it can; otherwise it refuses writes and"
+                                + " discards history early. Deletes may use half of the reserve,"
+                                + " compactions all but an eighth."),
                 of(
                         "disk.write_rate",
                         new SettingType.Bytes(MIB, TIB),
                         MachineLimits.detect().writeRate(),
                         "32 MiB for each processor, at least 64 MiB",
-                        "Bytes per second that the state's files are written with, so that the log"
-                                + " does not wait for the disk."),
+                        "Most bytes per second that RocksDB writes to its files, so"
+                                + " that the Raft log does not wait for the disk."),
                 of(
                         "disk.background_jobs",
                         new SettingType.Whole(1, 1_000),
                         MachineLimits.detect().backgroundJobs(),
                         "half the processors, at least 2",
-                        "Files of the state that are written or merged at one time."),
+                        "Number of RocksDB flushes and compactions that run at one time."),
                 of(
                         "memory.block_cache",
                         new SettingType.Bytes(MIB, TIB),
                         MachineLimits.detect().blockCache(),
                         "a 64th of the machine's memory, at least 32 MiB",
-                        "Memory for blocks read from disk."),
+                        "Memory for caching data that was read from disk."),
                 of(
                         "memory.write_buffer",
                         new SettingType.Bytes(MIB, 64 * GIB),
@@ -236,8 +243,8 @@ public final class NodeSettings {
                         "kv.request_bytes",
                         new SettingType.Bytes(KIB, 10 * MIB),
                         "1.5 MiB",
-                        "Largest key-value request; the same on all nodes. More than 3 MiB only"
-                                + " once every node runs a release that allows it."),
+                        "Largest key-value request. Set it to the same value on all"
+                                + " nodes, and do not raise it above 3 MiB during an upgrade."),
                 of(
                         "kv.txn_ops",
                         new SettingType.Whole(1, 100_000),
@@ -252,14 +259,14 @@ public final class NodeSettings {
                         "kv.watch_progress_interval",
                         time(Duration.ofMillis(100), Duration.ofHours(24)),
                         "10m",
-                        "After how long without events a watch with progress_notify hears how far"
-                                + " it is; kine and Kubernetes want 5s."),
+                        "How often an idle watch with progress_notify gets a progress"
+                                + " notification. kine and Kubernetes need 5s."),
                 of(
                         "listen.http_connections",
                         new SettingType.Whole(1, 100_000),
                         "200",
-                        "Most connections on the HTTP port, at most a fifth of the file handles;"
-                                + " more are closed at once."));
+                        "Most connections on the HTTP port, capped at a fifth of the"
+                                + " file handles. Further connections are closed at once."));
     }
 
     private static List<NodeSetting> security() {
@@ -269,51 +276,53 @@ public final class NodeSettings {
                         "security.tls.certificate",
                         file,
                         "no TLS",
-                        "This node's certificate, followed by those that vouch for it. Read again"
-                                + " when it changes."),
+                        "This node's certificate, followed by the intermediate"
+                                + " certificates. The file is reloaded when it changes."),
                 derived("security.tls.key", file, "no TLS", "The certificate's private key."),
                 derived(
                         "security.tls.client_ca",
                         file,
                         "clients need no certificate",
-                        "Certificates that vouch for clients, and for the other nodes unless"
-                                + " security.tls.member_ca does."),
+                        "Authorities that sign client certificates, and node"
+                                + " certificates too unless security.tls.member_ca is set."),
                 derived(
                         "security.tls.member_ca",
                         file,
                         "security.tls.client_ca",
-                        "Certificates that vouch for nodes only: then a client's certificate does"
-                                + " not open what nodes say to each other."),
+                        "Authorities that sign node certificates only. With this, no"
+                                + " client certificate can pass as a node's."),
                 derived(
                         "security.tls.revoked",
                         file,
                         "none",
-                        "Lists of revoked certificates; whoever shows one is out within a"
-                                + " minute."),
+                        "Certificate revocation lists. A client with a revoked"
+                                + " certificate is disconnected within a minute."),
                 of(
                         "security.tls.http",
                         new SettingType.Text("true|false", "true or false"),
                         "false",
-                        "Whether the HTTP port speaks TLS, and TLS only: load balancers must"
-                                + " know."),
+                        "Makes the HTTP port speak only TLS. Configure the health"
+                                + " checks of load balancers to match."),
                 of(
                         "security.insecure",
                         new SettingType.Text("true|false", "true or false"),
                         "false",
-                        "Whether this node may listen beyond its own machine though anybody there"
-                                + " could read and write all keys."),
+                        "Lets this node listen beyond loopback without TLS. Anyone who"
+                                + " reaches it can then read and write all keys."),
                 derived(
                         "security.hba_file",
                         new SettingType.Text(".+", "a file as PostgreSQL's pg_hba.conf"),
                         "this machine is trusted, others need a password",
-                        "Who may sign on to SQL from where, and how. Read again when it changes."),
+                        "A pg_hba.conf: who may log in to SQL, from where, and how. The"
+                                + " file is reloaded when it changes."),
                 of(
                         "security.tls.required",
                         new SettingType.Text("true|members|false", "true, members or false"),
                         "true",
-                        "Whether other machines must use TLS once this node has a certificate. To"
-                                + " change a cluster over node by node: false on all, then members,"
-                                + " with which the nodes call each other by TLS, then true."));
+                        "Requires TLS of other machines once this node has a"
+                                + " certificate. To turn on TLS in a running cluster, set false"
+                                + " on all nodes, then members (the nodes call each other with"
+                                + " TLS), then true."));
     }
 
     private static SettingType time(Duration min, Duration max) {

@@ -39,13 +39,13 @@ final class MetricNames {
 
     private static final List<Export> ALL =
             List.of(
-                    gauge("gateway.leads", "leader", "1 if this member leads the group."),
+                    gauge("gateway.leads", "leader", "1 if this member is the leader."),
                     gauge("gateway.has_leader", "has_leader", "1 if this member knows a leader."),
                     scaled(
                             "gateway.staleness_millis",
                             "staleness_seconds",
                             1e-3,
-                            "How old what this member serves may be, as far as it can prove."),
+                            "Upper bound on the age of this member's data."),
                     gauge(
                             "gateway.waiting_calls",
                             "waiting_writes",
@@ -58,28 +58,32 @@ final class MetricNames {
                     counter(
                             "log.proposals.commands",
                             "log_commands",
-                            "Commands that this member has put into the log, as its leader."),
+                            "Commands that this member has appended to the Raft log as the"
+                                    + " leader."),
                     counter(
                             "log.proposals.entries",
                             "log_entries",
-                            "Entries that this member has put into the log, as its leader."),
+                            "Entries that this member has appended to the Raft log as the"
+                                    + " leader."),
                     gauge(
                             "log.proposals.waiting",
                             "log_waiting_commands",
-                            "Commands that wait for their entry."),
+                            "Commands that wait to be appended to the Raft log."),
                     gauge(
                             "log.apply.stalled.seconds",
                             "apply_stalled_seconds",
-                            "For how long entries have waited to be applied, and none was."),
+                            "Time for which committed entries have waited while none was"
+                                    + " applied."),
                     counter("log.elections.won", "elections_won", "Elections that it has won."),
                     counter(
                             "log.readindex.reads",
                             "strict_reads",
-                            "Strict reads that this member has proven to be new, as the leader."),
+                            "Strict reads that this member has confirmed as the leader."),
                     counter(
                             "log.readindex.rounds",
                             "strict_read_rounds",
-                            "Times that it asked a majority for such proof."),
+                            "Rounds in which this member asked a majority to confirm strict"
+                                    + " reads."),
                     sync("mean"),
                     sync("p99"),
                     sync("max"),
@@ -90,7 +94,10 @@ final class MetricNames {
                     segments("closed", "closedSegmentsSizeInBytes"),
                     segments("open", "openSegmentSizeInBytes"),
                     gauge("store.applied_index", "applied_index", "Log entries that are applied."),
-                    gauge("store.durable_index", "durable_index", "Those that are on disk."),
+                    gauge(
+                            "store.durable_index",
+                            "durable_index",
+                            "Applied log entries whose changes are flushed to disk."),
                     gauge("store.revision", "revision", "Revision of the state."),
                     counter("store.lsn", "applied_bytes", "Bytes of commands that were applied."),
                     plain("store.bytes_on_disk", "Bytes of the state on disk."),
@@ -106,7 +113,7 @@ final class MetricNames {
                     counter(
                             "file_handles.refused_connections",
                             "refused_connections",
-                            "Connections that were closed for want of file handles."));
+                            "Connections that were closed because file handles ran short."));
 
     private static final Map<String, Export> BY_FIGURE =
             ALL.stream().collect(Collectors.toMap(Export::figure, Function.identity()));
@@ -136,7 +143,7 @@ final class MetricNames {
                 "log_sync_seconds",
                 1,
                 Map.of("stat", which),
-                "How long it takes to make the log durable, of late.");
+                "Recent time to sync the Raft log to disk.");
     }
 
     private static Export segments(String which, String name) {
@@ -175,7 +182,7 @@ final class MetricNames {
                             "member_silent_seconds",
                             1e-9,
                             Map.of("member", ofMember.group(1)),
-                            "Time since a member answered this one, its leader.");
+                            "On the leader: time since a follower last answered.");
             default -> null;
         };
     }

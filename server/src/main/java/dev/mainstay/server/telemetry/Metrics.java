@@ -88,7 +88,7 @@ public final class Metrics implements Gauges {
     /// Registers `mainstay_build_info`.
     public void registerBuildInfo(String member, String version) {
         Gauge.builder("mainstay.build.info", () -> 1)
-                .description("1; which member this is, and of which version.")
+                .description("Always 1. The labels name this member and its version.")
                 .tags("member", member, "version", version)
                 .register(registry);
     }

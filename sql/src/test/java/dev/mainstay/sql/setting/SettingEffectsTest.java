@@ -18,7 +18,7 @@ class SettingEffectsTest {
         var listed = new ArrayList<Pattern>();
         var names =
                 Pattern.compile("`([a-z_*]+)`")
-                        .matcher(Files.readString(Path.of("../docs/parameters.md")));
+                        .matcher(Files.readString(Path.of("../docs/reference/settings.md")));
         while (names.find()) {
             listed.add(Pattern.compile(names.group(1).replace("*", ".*")));
         }

@@ -1,0 +1,190 @@
+package dev.mainstay.jepsen.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.mainstay.jepsen.manual.ManualPage.RunCommand;
+import dev.mainstay.jepsen.manual.ManualPage.SaveFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Runs the commands of the manual against real clusters, and compares what they print with the
+/// pages. [ManualPage] describes the markup.
+@Tag("blackbox")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class ManualCommandsTest {
+
+    /// Pages whose commands for the local cluster start further nodes, which takes long.
+    private static final List<String> SLOW =
+            List.of("docs/backup.md", "docs/replace-a-node.md", "README.md");
+
+    @Test
+    void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {
+        var pages = new ArrayList<>(List.of("docs/get-started.md", "docs/connect.md"));
+        ManualPage.names().stream()
+                .filter(name -> !pages.contains(name) && !SLOW.contains(name))
+                .toList()
+                .forEach(pages::add);
+        try (var shell = new ReaderShell()) {
+            follow(shell, pages, String::isEmpty);
+            checkSchemaHa(shell);
+            checkCommands(shell);
+            checkNodeSettings(shell);
+            checkMetrics(shell);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void commandsThatStartFurtherNodes_workAsShown() throws IOException {
+        try (var shell = new ReaderShell()) {
+            follow(shell, List.of("docs/get-started.md"), String::isEmpty);
+            follow(shell, SLOW, String::isEmpty);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void commandsForThreeHosts_workAsShown() throws IOException {
+        // A page may rely on those before it. The restore comes last, as it leaves one node.
+        var pages =
+                List.of(
+                        "docs/production.md",
+                        "docs/monitor.md",
+                        "docs/upgrade.md",
+                        "docs/replace-a-node.md",
+                        "docs/reference/security.md",
+                        "docs/backup.md");
+        for (var name : ManualPage.names()) {
+            if (!pages.contains(name)) {
+                assertThat(ManualPage.read(name).steps())
+                        .as("commands for hosts in %s, which is not in this test's list", name)
+                        .noneMatch(step -> step instanceof RunCommand run && !run.host().isEmpty());
+            }
+        }
+        try (var shell = new ReaderShell()) {
+            follow(shell, pages, host -> !host.isEmpty());
+        }
+    }
+
+    private static void follow(ReaderShell shell, List<String> pages, Predicate<String> isForHost)
+            throws IOException {
+        for (var name : pages) {
+            long began = System.nanoTime();
+            for (var step : ManualPage.read(name).steps()) {
+                switch (step) {
+                    case SaveFile file -> shell.save(file);
+                    case RunCommand run -> {
+                        if (isForHost.test(run.host()) && isInstalled(run)) {
+                            shell.check(name, run);
+                        }
+                    }
+                }
+            }
+            System.out.printf("%s: %.1f s%n", name, (System.nanoTime() - began) / 1e9);
+        }
+    }
+
+    /// `.ci/run` goes on without the packages for Node.js if it cannot fetch them.
+    private static boolean isInstalled(RunCommand run) {
+        var driver = ManualPage.CHECKOUT.resolve("jepsen/src/test/node/node_modules/pg");
+        if (run.command().startsWith("node ") && !Files.exists(driver)) {
+            System.out.println("left out, as `npm ci` has not run: " + run.command());
+            return false;
+        }
+        return true;
+    }
+
+    private static void checkSchemaHa(ReaderShell shell) throws IOException {
+        var page = reference("ha.md");
+        var relations =
+                sql(
+                        shell,
+                        "SELECT relname FROM pg_class WHERE relnamespace = 'ha'::regnamespace"
+                                + " AND relkind IN ('r', 'v')");
+        assertThat(relations).allSatisfy(name -> assertNames(page, "`ha." + name + "`"));
+        var functions =
+                sql(shell, "SELECT proname FROM pg_proc WHERE pronamespace = 'ha'::regnamespace");
+        assertThat(functions).allSatisfy(name -> assertNames(page, "`ha." + name + "("));
+        var settings = reference("settings.md");
+        assertThat(sql(shell, "SELECT name FROM pg_settings WHERE name LIKE 'ha.%'"))
+                .allSatisfy(name -> assertNames(settings, "| `" + name + "` |"));
+    }
+
+    private static void checkCommands(ReaderShell shell) throws IOException {
+        var page = reference("commands.md");
+        // The completion script has a function for each command, which lists its options.
+        var script = output(shell, "mainstay completion");
+        assertThat(matches("(?m)^function _picocli_(mainstay_\\w+)\\(", script))
+                .filteredOn(name -> !name.endsWith("_help"))
+                .allSatisfy(name -> assertNames(page, name.replace('_', ' ')));
+        var options = String.join(" ", matches("_opts=\"(.*)\"", script));
+        assertThat(matches("(--[a-z-]+)", options + output(shell, "mainstay torture --help")))
+                .filteredOn(option -> !option.equals("--version"))
+                .allSatisfy(option -> assertNames(page, option));
+    }
+
+    private static void checkNodeSettings(ReaderShell shell) throws IOException {
+        var page = reference("settings.md").replace("`", "");
+        var settings =
+                Pattern.compile("(?m)^(\\S+) .* default: (.*)\\n +(.*)")
+                        .matcher(output(shell, "mainstay settings"))
+                        .results()
+                        .map(row ->
+                                "| %s | %s | %s |"
+                                        .formatted(row.group(1), row.group(2), row.group(3)))
+                        .toList();
+        assertThat(settings).isNotEmpty().allSatisfy(row -> assertNames(page, row));
+    }
+
+    /// Metrics without a HELP text are internal, and the page names only their prefixes.
+    private static void checkMetrics(ReaderShell shell) throws IOException {
+        var page = reference("metrics.md");
+        var prefixes = matches("`(\\w+_)\\*`", page);
+        var scrape =
+                output(shell, "curl -s 127.0.0.1:{$((BASE_PORT + 3)),$((BASE_PORT + 13))}/metrics");
+        assertThat(matches("(?m)^# HELP (\\w+) +(?!Goes with)\\S", scrape))
+                .allSatisfy(name -> assertNames(page, "`" + name + "`"));
+        assertThat(matches("(?m)^# TYPE (\\w+)", scrape))
+                .filteredOn(name -> !scrape.contains("# HELP " + name + " "))
+                .allMatch(name -> prefixes.stream().anyMatch(name::startsWith));
+    }
+
+    private static void assertNames(String page, String text) {
+        assertThat(page.contains(text)).as("the reference has %s", text).isTrue();
+    }
+
+    private static String reference(String page) throws IOException {
+        return ManualPage.read("docs/reference/" + page).text();
+    }
+
+    private static List<String> sql(ReaderShell shell, String query) {
+        return matches("(.+)", output(shell, "psql -Atc \"" + query + "\""));
+    }
+
+    private static String output(ReaderShell shell, String command) {
+        var result = shell.run("", command);
+        assertThat(result.exit()).as("%s: %s", command, result.output()).isZero();
+        return result.output();
+    }
+
+    /// Returns the first group of each match. There must be a match, or the check would be empty.
+    private static List<String> matches(String regex, String text) {
+        var found =
+                Pattern.compile(regex)
+                        .matcher(text)
+                        .results()
+                        .map(match -> match.group(1))
+                        .distinct()
+                        .toList();
+        assertThat(found).as("matches of %s", regex).isNotEmpty();
+        return found;
+    }
+}

@@ -1,0 +1,46 @@
+# Prepares the shell in which ReaderShell runs the manual's commands. HOST names the host of the
+# current command; each host has a folder in place of its root directory.
+export SANDBOX=$PWD LC_ALL=C.UTF-8 PSQLRC=/dev/null
+# Debian's Python comes first, because it has psycopg2.
+export PATH=$SANDBOX/bin:$JAVA_HOME/bin:/usr/bin:/usr/sbin:$PATH
+export NODE_PATH=$CHECKOUT/jepsen/src/test/node/node_modules
+export MAINSTAY_JAVA_OPTS=-XX:TieredStopAtLevel=1
+
+mkdir -p bin db{1,2,3,4}/{run,var/lib/mainstay}
+install "$CHECKOUT/jepsen/src/test/resources/manual/mainstay" bin/mainstay
+cp "$(tr : '\n' <<<"$TEST_CLASS_PATH" | grep '/postgresql-[0-9.]*\.jar$')" postgresql.jar || return
+
+# Everything runs as the user of the test.
+sudo() {
+  [ "$1" != -u ] || shift 2
+  "$@"
+}
+
+# PgBouncer refuses to run as root.
+pgbouncer() {
+  if [ "$(id -u)" -ne 0 ]; then
+    command pgbouncer "$@"
+  else
+    chmod a+x "$SANDBOX"
+    command pgbouncer -u nobody "$@"
+  fi
+}
+
+journalctl() { cat "$SANDBOX/$HOST/journal"; }
+
+# Does what server/src/package/mainstay.service does.
+systemctl() {
+  local root=$SANDBOX/$HOST first=
+  if [[ $1 =~ ^(stop|disable|restart)$ ]] && [ -e "$root/pid" ]; then
+    kill "$(cat "$root/pid")" 2>/dev/null
+    wait "$(cat "$root/pid")" 2>/dev/null
+    rm "$root/pid"
+  fi
+  if [[ $1 =~ ^(start|enable|restart)$ ]]; then
+    [ ! -e "$root/run/mainstay-first" ] || first=$(cut -d= -f2- "$root/run/mainstay-first")
+    rm -f "$root/run/mainstay-first"
+    # shellcheck disable=SC2086 # options are separated by blanks
+    mainstay server --config "$root/etc/mainstay/node.conf" $first >>"$root/journal" 2>&1 &
+    echo $! >"$root/pid"
+  fi
+}
