@@ -1,7 +1,7 @@
 package dev.mainstay.jepsen.manual;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.fail;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.mainstay.jepsen.cluster.Await;
 import dev.mainstay.jepsen.cluster.Directories;
@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -41,6 +42,7 @@ final class ReaderShell implements AutoCloseable {
     private final Path folder;
     private final int basePort;
     private final Process bash;
+    private final List<String> differences = new ArrayList<>();
 
     /// The join token that was printed last, which the reader pastes in place of `TOKEN`.
     private String token = "";
@@ -75,23 +77,26 @@ final class ReaderShell implements AutoCloseable {
         }
     }
 
-    /// Runs the command, and fails unless it exits and prints as the page shows.
+    /// Runs the command, and compares it with the page. Other output fails the test at the end,
+    /// so that one run reports every outdated line. Another exit code fails it at once.
     void check(String page, RunCommand step) {
         var command = localize(step.host(), step.command()).replace("TOKEN", token);
         long deadline = System.nanoTime() + REPEAT_TIMEOUT.toNanos();
         var result = run(step.host(), command);
-        while (!isAsShown(step, result)) {
-            if (!step.repeats() || System.nanoTime() - deadline > 0) {
-                fail(
-                        "%s: %s$ %s%nexited with %d and printed:%n%s%nThe page shows:%n%s",
+        while (step.repeats() && !isAsShown(step, result) && System.nanoTime() - deadline < 0) {
+            result = run(step.host(), "sleep 0.5; " + command);
+        }
+        if (!isAsShown(step, result)) {
+            var difference = "%s: %s$ %s%nexited with %d and printed:%n%s%nThe page shows:%n%s".formatted(
                         page,
                         step.host(),
                         step.command(),
                         result.exit(),
                         result.output(),
                         String.join("\n", step.shown()));
-            }
-            result = run(step.host(), "sleep 0.3; " + command);
+            System.out.println(difference);
+            differences.add(difference);
+            assertThat(result.exit() != 0).as(difference).isEqualTo(step.fails());
         }
         if (command.contains("mainstay token") || result.output().contains("--token ")) {
             token = result.output().strip().replaceAll("(?s).*\\s", "");
@@ -168,6 +173,7 @@ final class ReaderShell implements AutoCloseable {
         jobs.forEach(ProcessHandle::destroyForcibly);
         Await.until("the end of the nodes", COMMAND_TIMEOUT, this::killNodes);
         Directories.delete(folder);
+        assertThat(differences).as("differences from the manual").isEmpty();
     }
 
     /// Returns whether no node was left to kill.
