@@ -19,7 +19,12 @@ class PackageNoticeTest {
     @ValueSource(strings = {"server/target/lib", "jepsen/target/lib"})
     void theNotice_namesEveryLibrary(String folder) throws IOException {
         var notice = Files.readString(ManualPage.CHECKOUT.resolve("server/src/package/NOTICE"));
-        var prefixes = Pattern.compile("(?m)^(\\S+)\\* ").matcher(notice).results().map(line -> line.group(1)).toList();
+        var prefixes =
+                Pattern.compile("(?m)^(\\S+)\\* ")
+                        .matcher(notice)
+                        .results()
+                        .map(line -> line.group(1))
+                        .toList();
         try (var files = Files.list(ManualPage.CHECKOUT.resolve(folder))) {
             assertThat(files.map(file -> file.getFileName().toString()))
                     .filteredOn(name -> name.endsWith(".jar") && !name.matches(OURS))

@@ -77,8 +77,8 @@ final class ReaderShell implements AutoCloseable {
         }
     }
 
-    /// Runs the command, and compares it with the page. Other output fails the test at the end,
-    /// so that one run reports every outdated line. Another exit code fails it at once.
+    /// Runs the command, and compares it with the page. Other output fails the test at the end, so
+    /// that one run reports every outdated line. Another exit code fails it at once.
     void check(String page, RunCommand step) {
         var command = localize(step.host(), step.command()).replace("TOKEN", token);
         long deadline = System.nanoTime() + REPEAT_TIMEOUT.toNanos();
@@ -87,13 +87,15 @@ final class ReaderShell implements AutoCloseable {
             result = run(step.host(), "sleep 0.5; " + command);
         }
         if (!isAsShown(step, result)) {
-            var difference = "%s: %s$ %s%nexited with %d and printed:%n%s%nThe page shows:%n%s".formatted(
-                        page,
-                        step.host(),
-                        step.command(),
-                        result.exit(),
-                        result.output(),
-                        String.join("\n", step.shown()));
+            var difference =
+                    "%s: %s$ %s%nexited with %d and printed:%n%s%nThe page shows:%n%s"
+                            .formatted(
+                                    page,
+                                    step.host(),
+                                    step.command(),
+                                    result.exit(),
+                                    result.output(),
+                                    String.join("\n", step.shown()));
             System.out.println(difference);
             differences.add(difference);
             assertThat(result.exit() != 0).as(difference).isEqualTo(step.fails());
@@ -153,7 +155,11 @@ final class ReaderShell implements AutoCloseable {
             // A new file, because a background job keeps writing to the old one.
             Files.deleteIfExists(output);
             Files.writeString(folder.resolve(".command"), command + "\n");
-            var line = "HOST=" + host + "; source ./.command </dev/null >.output 2>&1;" + " echo $? >.new; mv .new .exit\n";
+            var line =
+                    "HOST="
+                            + host
+                            + "; source ./.command </dev/null >.output 2>&1;"
+                            + " echo $? >.new; mv .new .exit\n";
             bash.getOutputStream().write(line.getBytes(UTF_8));
             bash.getOutputStream().flush();
             Await.until(command, COMMAND_TIMEOUT, () -> Files.exists(exit));
