@@ -2,83 +2,60 @@ package dev.mainstay.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.sql.catalog.CatalogStore;
-import dev.mainstay.sql.service.OneNodeCluster;
-import dev.mainstay.sql.session.Login;
-import dev.mainstay.sql.session.Sessions;
-import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.script.Player;
+import dev.mainstay.sql.script.Script;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// Whole scripts, on a new database each, against what PostgreSQL 15 answers: a statement a line,
-/// below it the answer, indented.
+/// Runs every file below `scripts/` in one session of an empty database, and compares the answers
+/// with those recorded from PostgreSQL 15.
 class ScriptsTest {
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "alterations",
-                "catalogs",
-                "completion",
-                "cursors",
-                "domains",
-                "functions",
-                "generated",
-                "instead",
-                "interference",
-                "keys",
-                "loads",
-                "merge",
-                "objects",
-                "ownership",
-                "privileges",
-                "procedures",
-                "reindex",
-                "rights",
-                "routines",
-                "row-types",
-                "slices",
-                "slots",
-                "subqueries",
-                "tables",
-                "transitions",
-                "triggers",
-                "views",
-                "writes"
-            })
-    void answers_areThoseOfPostgres(String script) throws IOException {
-        var expected = read(script);
-        var found = new StringBuilder();
-        var database = MemoryReplica.database();
-        var client = new TextClient();
-        var login = new Login("postgres", true, "postgres");
-        try (var sessions =
-                        new Sessions(
-                                database,
-                                new CatalogStore(),
-                                new SqlEngine(database, new OneNodeCluster()),
-                                0,
-                                1);
-                var session = sessions.open(login, client)) {
-            for (var line : expected.lines().toList()) {
-                if (!line.startsWith("  ")) {
-                    found.append(line).append('\n');
-                    client.ask(session, line)
-                            .lines()
-                            .forEach(answer -> found.append("  ").append(answer).append('\n'));
-                }
-            }
-        }
+    static final Path RESOURCES = Path.of("src/test/resources/dev/mainstay/sql");
 
-        assertThat(found.toString()).isEqualTo(expected);
+    /// Returns the files below `folder` whose path contains the system property `script`.
+    static List<Path> selected(String folder) throws IOException {
+        return Script.find(RESOURCES.resolve(folder)).stream()
+                .filter(file -> file.toString().contains(System.getProperty("script", "")))
+                .toList();
     }
 
-    private static String read(String script) throws IOException {
-        try (var file = ScriptsTest.class.getResourceAsStream("scripts/" + script + ".txt")) {
-            assertThat(file).as(script).isNotNull();
-            return new String(file.readAllBytes(), StandardCharsets.UTF_8);
+    static void assertPlaysAsRecorded(Path file) throws IOException {
+        var script = Script.read(file);
+        var difference = script.firstDifference(Player.testing(MemoryServer::new).play(script));
+        if (difference.isPresent()) {
+            throw new AssertionError(difference.get());
         }
+    }
+
+    static List<Path> scripts() throws IOException {
+        return selected("scripts");
+    }
+
+    @ParameterizedTest
+    @MethodSource("scripts")
+    void answers_areThoseOfPostgres(Path file) throws IOException {
+        assertPlaysAsRecorded(file);
+    }
+
+    @Test
+    void aWrongAnswer_isReportedWithItsLineAndStatement_evenIfMarkedAsADifference() {
+        var lines = List.of("# Sums.", "", "# differs: no", "select 1 + 1", "  3", "  SELECT 1");
+        var script = new Script(Path.of("sums.txt"), lines);
+
+        var found = Player.testing(MemoryServer::new).play(script);
+
+        assertThat(script.firstDifference(found))
+                .contains(
+                        """
+                        sums.txt:5
+                        statement: select 1 + 1
+                        expected:  "  3"
+                        found:     "  2"\
+                        """);
     }
 }

@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The rights of sessions beside each other; those of a single one are in `scripts/rights.txt`.
+/// The rights of sessions beside each other; those of a single one are in `scripts/access/`.
 class SignedOnTest {
 
     private final StoreDatabase database = MemoryReplica.database();

@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 /// One scenario of the file with which `sql` tests its isolation, played over pgjdbc.
 ///
 /// `A update …` is a statement of session A; `waits` stands where its answer would, and `A goes on`
-/// before that answer. A line with `#` says what PostgreSQL does instead.
+/// before that answer. A line that begins with `#` is a comment.
 record IsolationCase(String title, List<String> lines) {
 
     private static final Path FILE =
-            Path.of("../sql/src/test/resources/dev/mainstay/sql/isolation.txt");
+            Path.of("../sql/src/test/resources/dev/mainstay/sql/isolation/levels.txt");
 
     private static final String SETUP =
             """
@@ -44,8 +44,8 @@ record IsolationCase(String title, List<String> lines) {
 
     static List<IsolationCase> all() throws IOException {
         return Stream.of(Files.readString(FILE).split("(?m)^== ", -1))
-                .filter(text -> !text.isBlank())
-                .map(text -> text.lines().toList())
+                .skip(1) // The heading of the file.
+                .map(text -> text.lines().filter(line -> !line.isEmpty()).toList())
                 .map(lines -> new IsolationCase(lines.getFirst(), lines.subList(1, lines.size())))
                 .toList();
     }

@@ -1,0 +1,49 @@
+package dev.mainstay.sql;
+
+import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.service.OneNodeCluster;
+import dev.mainstay.sql.session.Login;
+import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.MemoryReplica;
+import dev.mainstay.sql.script.Server;
+
+/// The whole engine over a store in memory, for scripts to run on.
+final class MemoryServer implements Server {
+
+    private static final int MAX_SESSIONS = 10;
+
+    private final Sessions sessions;
+
+    MemoryServer() {
+        var database = MemoryReplica.database();
+        var engine = new SqlEngine(database, new OneNodeCluster());
+        sessions = new Sessions(database, new CatalogStore(), engine, 0, MAX_SESSIONS);
+    }
+
+    @Override
+    public Connection connect() {
+        var client = new TextClient();
+        var session = sessions.open(new Login("postgres", true, "postgres"), client);
+        return new Connection() {
+            @Override
+            public String ask(String sql) {
+                return client.ask(session, sql);
+            }
+
+            @Override
+            public boolean isBlocked() {
+                return !sessions.blockers(session.processId()).isEmpty();
+            }
+
+            @Override
+            public void close() {
+                session.close();
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        sessions.close();
+    }
+}
