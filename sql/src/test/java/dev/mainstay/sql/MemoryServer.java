@@ -1,11 +1,11 @@
 package dev.mainstay.sql;
 
 import dev.mainstay.sql.catalog.CatalogStore;
+import dev.mainstay.sql.script.Server;
 import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.script.Server;
 
 /// The whole engine over a store in memory, for scripts to run on.
 final class MemoryServer implements Server {

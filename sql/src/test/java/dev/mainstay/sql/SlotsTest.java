@@ -13,7 +13,8 @@ import dev.mainstay.sql.txn.StoreDatabase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Where replication slots are, and when they are given up. `scripts/replication/slots.txt` has their errors.
+/// Where replication slots are, and when they are given up. `scripts/replication/slots.txt` has
+/// their errors.
 class SlotsTest {
 
     private final StoreDatabase database = MemoryReplica.database();

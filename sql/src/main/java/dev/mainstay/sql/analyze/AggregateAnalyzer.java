@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls of aggregates: their own ORDER BY, DISTINCT and FILTER, and the query that they belong to.
+/// Analyzes aggregate calls with their ORDER BY, DISTINCT and FILTER, and GROUPING(…). PostgreSQL:
+/// `parse_agg.c`.
 final class AggregateAnalyzer {
 
     private static final int MAX_GROUPING = 31;
@@ -63,7 +64,8 @@ final class AggregateAnalyzer {
         return level == 0 ? bare : raise(bare, level);
     }
 
-    /// Whether the key is one of the arguments.
+    /// Adds a sort key to `order` unless it is there. Returns true if the key is one of the
+    /// arguments.
     private static boolean addKey(
             QueryScope scope,
             List<Expr.SortKey> order,
@@ -73,7 +75,8 @@ final class AggregateAnalyzer {
         var key = written;
         boolean isArgument = false;
         for (var argument : arguments) {
-            // The same value as an argument's is sorted by as the argument's type.
+            // A key that equals an argument is sorted as the argument's type, with its implicit
+            // casts.
             if (!isArgument
                     && LocationStripper.areEqual(
                             LocationStripper.withoutCasts(argument), written)) {
@@ -100,7 +103,7 @@ final class AggregateAnalyzer {
         return isArgument;
     }
 
-    /// @param foreign the first key of ORDER BY that is no argument
+    /// @param foreign the first ORDER BY key that is not an argument, or null
     private static void checkDistinct(
             QueryScope scope, List<Expr> arguments, @Nullable Expr foreign) {
         if (foreign != null) {
@@ -122,7 +125,8 @@ final class AggregateAnalyzer {
         }
     }
 
-    /// The query whose rows are aggregated must allow it where the call stands.
+    /// Checks that the query `level` levels out allows aggregates in its current clause, and marks
+    /// that query as aggregated.
     private static void place(QueryScope scope, int level, String what, int location) {
         QueryScope owner = scope;
         for (int i = 0; i < level && owner.parent != null; i++) {

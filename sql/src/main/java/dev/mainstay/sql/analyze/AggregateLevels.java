@@ -7,7 +7,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.QueryTree;
 
-/// To which query an aggregate belongs: the innermost one whose columns it reads.
+/// Finds the query level that an aggregate belongs to: the innermost query whose columns it reads.
 final class AggregateLevels {
 
     private static final int NONE = Integer.MAX_VALUE;
@@ -18,7 +18,7 @@ final class AggregateLevels {
 
     private AggregateLevels() {}
 
-    /// The number of queries outwards, 0 for the one where the call stands.
+    /// Returns the aggregate's `levelsUp`: 0 if it belongs to the query that contains the call.
     static int of(Expr call) {
         var levels = new AggregateLevels();
         if (call instanceof Expr.AggregateCall aggregate) {

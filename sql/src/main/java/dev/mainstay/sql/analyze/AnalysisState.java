@@ -9,8 +9,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What all query levels of one statement share: the catalog, the schemas in which names are looked
-/// up, the parameters, and the rules that depend on nothing else. One thread.
+/// The state that all query levels of one statement share: the catalog, the search path, the
+/// parameters, and the type and overload rules that depend only on these. It belongs to one thread.
 final class AnalysisState {
 
     final AnalyzerContext context;
@@ -24,10 +24,11 @@ final class AnalysisState {
     final OperatorLookup operations;
     final FunctionLookup functions;
 
-    /// What each reference to a whole row of type record is made of, for casts to a named type.
+    /// The range table item behind each whole-row reference of type `record`, for casts to a
+    /// composite type.
     final IdentityHashMap<Expr, NamespaceItem> wholeRows = new IdentityHashMap<>();
 
-    /// What CALL calls; all other calls mean functions.
+    /// The call in a CALL statement, which alone may name a procedure.
     @Nullable FuncCall procedureCall;
 
     /// Whether a view in FROM is replaced by its query; see [Analyzer#forDefinitions].
@@ -65,12 +66,13 @@ final class AnalysisState {
         this.functions = new FunctionLookup(this);
     }
 
-    /// For the text of views and defaults, whose names are qualified.
+    /// Returns a state for analyzing stored SQL, such as a default. Its search path is only
+    /// `pg_catalog`, because stored SQL qualifies all other names.
     AnalysisState ofStoredText() {
         return ofStoredText(enclosingViews);
     }
 
-    /// For the definition of the view with this oid.
+    /// Returns a state for analyzing the definition of the view with this oid.
     AnalysisState ofView(int view) {
         var views = new ArrayList<>(enclosingViews);
         views.add(view);
@@ -88,7 +90,7 @@ final class AnalysisState {
         return TypeResolver.resolve(name, catalog, searchPath).type();
     }
 
-    /// The statement names something of this schema.
+    /// Reports to the context that the statement names an object in this schema.
     void use(@Nullable String schema) {
         var namespace = schema == null ? null : catalog.namespace(schema);
         if (namespace != null) {
@@ -96,8 +98,8 @@ final class AnalysisState {
         }
     }
 
-    /// Whether it is the session's temporary schema. Functions are found there only by its name:
-    /// else anybody could put one in the way of code that runs as its owner.
+    /// Returns true for the session's temporary schema. Functions in it are found only by a
+    /// qualified name; otherwise any user could shadow a function that SECURITY DEFINER code calls.
     boolean isTemporary(int namespace) {
         var temporary = catalog.namespace("pg_temp");
         return temporary != null && temporary.oid() == namespace;

@@ -16,8 +16,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Turns one statement's syntax tree into a [Query]. Not to be used twice: it keeps what it learns
-/// of the parameters.
+/// The entry point of parse analysis: turns one statement's syntax tree into a [Query], or one
+/// expression into an [Expr]. Use an instance for one statement only, because it remembers the
+/// parameter types that it infers.
 public final class Analyzer {
 
     private final AnalysisState analysis;
@@ -31,8 +32,8 @@ public final class Analyzer {
         this.analysis = new AnalysisState(context, expandsViews);
     }
 
-    /// For queries that are stored or shown, and never planned. The views that they name are not
-    /// expanded, as in PostgreSQL before the rewriter, so views in a cycle can be dumped and
+    /// Returns an analyzer for queries that are stored or deparsed, and never planned. It does not
+    /// expand views, like PostgreSQL before its rewriter, so views in a cycle can be dumped and
     /// changed.
     public static Analyzer forDefinitions(AnalyzerContext context) {
         return new Analyzer(context, false);
@@ -46,24 +47,25 @@ public final class Analyzer {
         });
     }
 
-    /// The query of a view.
+    /// Analyzes the stored definition of a view.
     public Query readView(Relation view) {
         return guarded(() -> ViewExpander.open(analysis, view));
     }
 
-    /// The columns of a view that UPDATE can set, by number; null if its rows can't be changed.
+    /// Returns the numbers of the view's columns that UPDATE can set, or null if the view is not
+    /// updatable.
     public @Nullable Set<Integer> writableColumns(Relation view) {
         return UpdatableViews.writableColumns(analysis, view);
     }
 
-    /// The types of `$1` and on, after [#analyze].
+    /// Returns the types of `$1`, `$2`, …. Call it after [#analyze].
     public List<Integer> parameterTypes() {
         return parameterTypes;
     }
 
-    /// An expression of DDL. It may use the columns of `relation` as those of entry 1.
+    /// Analyzes an expression in DDL. It may use the columns of `relation`, as range table entry 1.
     ///
-    /// @param type to which the value is fitted as in an assignment, or 0
+    /// @param type the type to coerce the value to, as in an assignment, or 0
     public Expr analyzeExpression(
             Expression expression,
             @Nullable Relation relation,
@@ -75,11 +77,12 @@ public final class Analyzer {
                         analysis, relation, expression, place.kind(), type, typmod));
     }
 
-    /// An expression in the code of a function. Null if it must run as a query, because it reads
-    /// tables or groups.
+    /// Analyzes an expression in a routine's body. Returns null if the expression must run as a
+    /// query, because it has a subquery, an aggregate, a window function or a set-returning
+    /// function.
     ///
-    /// @param type to which the value is fitted as in an assignment, if need be by its text; 0 for
-    ///   none
+    /// @param type the type to coerce the value to, by an assignment cast or else through text; or
+    ///   0
     public @Nullable Expr analyzeCode(Expression expression, int type, int typmod) {
         return guarded(() ->
                         Optional.ofNullable(
@@ -88,7 +91,7 @@ public final class Analyzer {
                 .orElse(null);
     }
 
-    /// Why rows of a view with this query can't be written as those of one table; null if they can.
+    /// Returns why a view with this query is not automatically updatable, or null if it is.
     public static @Nullable String obstacleToWriting(Query view) {
         var obstacle = UpdatableViews.obstacle(view);
         boolean hasColumn =
@@ -96,42 +99,44 @@ public final class Analyzer {
         return obstacle != null || hasColumn ? obstacle : "Views that have no updatable columns";
     }
 
-    /// The condition of a trigger: over the columns of `old`, entry 1, and `new`, entry 2.
+    /// Analyzes the WHEN condition of a trigger. `old` is range table entry 1, and `new` is entry
+    /// 2.
     public Expr triggerCondition(Expression written, Relation table) {
         return guarded(() -> StoredExpressionAnalyzer.triggerCondition(analysis, table, written));
     }
 
-    /// As [#triggerCondition], of SQL that a descriptor keeps.
+    /// Analyzes a trigger's WHEN condition that is stored as SQL in the catalog.
     public Expr readTriggerCondition(String sql, Relation table) {
         return guarded(() ->
                 StoredExpressionAnalyzer.triggerCondition(
                         analysis.ofStoredText(), table, Parser.parseExpression(sql)));
     }
 
-    /// Whether an assignment makes one type of the other.
+    /// Returns true if an assignment can convert type `from` to type `to`.
     public boolean canAssign(int from, int to) {
         var value = new Expr.Param(1, false, from, -1, 0);
         return from == to
                 || analysis.coercions.toTarget(value, to, -1, CoercionMode.assignment(0)) != null;
     }
 
-    /// The first argument, which is of type `from`, fitted to another one as [#analyzeCode] does.
+    /// Returns an expression that converts `$1` from type `from` to type `to`, by an assignment
+    /// cast or else through text.
     public Expr conversion(int from, int to, int typmod) {
         return guarded(() ->
                 RoutineExpressionAnalyzer.convert(
                         analysis, new Expr.Param(1, false, from, -1, 0), to, typmod));
     }
 
-    /// The whole new value of `container`, a variable, after `value` was put into a place in it.
+    /// Returns the new value of the variable `container` after `value` is assigned to a part of it.
     ///
-    /// @param steps subscripts and fields that lead to the place
+    /// @param steps the subscripts and fields that select the part
     public Expr store(Expr container, String name, List<Indirection> steps, Expression value) {
         return guarded(
                 () -> RoutineExpressionAnalyzer.store(analysis, container, name, steps, value));
     }
 
-    /// As [#analyzeExpression], of SQL that a descriptor keeps: its names are looked up in
-    /// `pg_catalog` only.
+    /// Does the same as [#analyzeExpression] for SQL that is stored in the catalog. Unqualified
+    /// names are looked up in `pg_catalog` only.
     public Expr readExpression(
             String sql,
             @Nullable Relation relation,
@@ -143,14 +148,14 @@ public final class Analyzer {
                         analysis, relation, sql, place.kind(), type, typmod));
     }
 
-    /// A domain's check, in which VALUE is an [Expr.CaseValue].
+    /// Analyzes the stored check of a domain. VALUE becomes an [Expr.CaseValue].
     public Expr readDomainCheck(String sql, int type, int typmod) {
         return guarded(() ->
                 CanonicalExpressions.strip(
                         StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod)));
     }
 
-    /// As [#readExpression], to be written as text again: it still knows how casts were written.
+    /// Does the same as [#readExpression], but keeps how casts were written, for deparsing.
     public Expr reread(
             String sql,
             @Nullable Relation relation,
@@ -167,12 +172,12 @@ public final class Analyzer {
                         typmod));
     }
 
-    /// As [#readDomainCheck], to be written as text again.
+    /// Does the same as [#readDomainCheck], but keeps how casts were written, for deparsing.
     public Expr rereadDomainCheck(String sql, int type, int typmod) {
         return guarded(() -> StoredExpressionAnalyzer.domainCheck(analysis, sql, type, typmod));
     }
 
-    /// A value converted for a column, as assignments do it.
+    /// Coerces a value to a column's type, as an assignment does.
     public Expr assigned(Expr value, Relation.Column column) {
         var converted =
                 analysis.coercions.toTarget(
@@ -189,14 +194,15 @@ public final class Analyzer {
         return converted;
     }
 
-    /// What a column gets where nothing is said: by its own default, its sequence or its domain;
-    /// null for NULL.
+    /// Returns a column's default: its own, its identity sequence's or its domain's. Null means
+    /// NULL.
     public @Nullable Expr defaultOf(Relation relation, Relation.Column column) {
         return guarded(() -> Optional.ofNullable(ColumnDefaults.of(analysis, relation, column)))
                 .orElse(null);
     }
 
-    /// The query's depth is limited by the thread's stack; nothing is left half done.
+    /// Turns a stack overflow into SQLSTATE 54001. Only the thread's stack limits how deeply a
+    /// query nests, and an aborted analysis leaves no shared state behind.
     private static <T> T guarded(Supplier<T> work) {
         try {
             return work.get();

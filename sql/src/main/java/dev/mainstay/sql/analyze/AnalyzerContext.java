@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement is analyzed in.
+/// The environment in which a statement is analyzed.
 ///
-/// @param parameterTypes declared types of `$1` and on, 0 for one to find out; null where the
-///   statement may have no parameters
-/// @param variables of the function in whose code it stands, or null
-/// @param schemas told of each schema that the statement itself names, not a view or default behind
-///   it
-/// @param relations told of each table and view whose name is looked up
+/// @param parameterTypes the declared types of `$1`, `$2`, …, with 0 for a type to infer; null if
+///   the statement may have no parameters
+/// @param variables the variables of the routine that contains the statement, or null
+/// @param schemas receives each schema that the statement itself names, but none that only a view
+///   or a default names
+/// @param relations receives each table and view whose name is looked up
 public record AnalyzerContext(
         CatalogView catalog,
         Formats formats,
@@ -35,7 +35,7 @@ public record AnalyzerContext(
         this(catalog, formats, parameterTypes, null);
     }
 
-    /// For a statement without parameters.
+    /// Creates the context for a statement without parameters.
     public AnalyzerContext(CatalogView catalog, Formats formats) {
         this(catalog, formats, null);
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// ARRAY[…], casts, subscripts and fields.
+/// Analyzes ARRAY[…], casts, subscripts and field selections.
 final class ArrayAndFieldAnalyzer {
 
     /// `substr(text, integer, integer)`.
@@ -26,7 +26,7 @@ final class ArrayAndFieldAnalyzer {
         analysis.use(QualifiedName.of(cast.typeName().names()).schema());
         var types = analysis.types;
         int element = types.baseElement(target.type());
-        // An ARRAY[] that is cast hands the wish on to its elements.
+        // A cast of ARRAY[…] passes the target type down to the elements.
         var argument =
                 cast.arg() instanceof AArrayExpr array && element != 0
                         ? array(
@@ -51,7 +51,7 @@ final class ArrayAndFieldAnalyzer {
         return array(scope, array, 0, 0, -1);
     }
 
-    /// @param arrayType the type that is wanted, with its element, or 0
+    /// @param arrayType the target type of an enclosing cast, or 0
     private static Expr array(
             QueryScope scope, AArrayExpr array, int arrayType, int elementType, int typmod) {
         var types = scope.analysis.types;
@@ -144,7 +144,7 @@ final class ArrayAndFieldAnalyzer {
         return indices.isEmpty() ? result : subscript(scope, result, indices, null);
     }
 
-    /// `container[…]`; with `value` the container after that place was written.
+    /// Analyzes `container[…]`. With `value`, returns the container after the assignment.
     static Expr subscript(
             QueryScope scope, Expr container, List<AIndices> indices, @Nullable Expr value) {
         var types = scope.analysis.types;
@@ -197,7 +197,7 @@ final class ArrayAndFieldAnalyzer {
                 ExprLocations.of(container));
     }
 
-    /// `name[0]` is the first letter, as a "char".
+    /// Analyzes a subscript of the type `name`: `name[0]` is the first character, as a "char".
     private static Expr letter(QueryScope scope, Expr name, AIndices index) {
         var place = bound(scope, index.uidx());
         if (place == null) {

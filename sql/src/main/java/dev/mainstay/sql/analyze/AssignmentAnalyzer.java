@@ -8,20 +8,21 @@ import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Fits expressions to the columns that they are written to, or to places inside of those.
+/// Analyzes assignments to a column, or to an element or a field of it, and coerces the values.
+/// PostgreSQL: `transformAssignedExpr`.
 final class AssignmentAnalyzer {
 
-    /// A column to write, or a place in it.
+    /// A column to write, or a part of it.
     ///
-    /// @param steps subscripts and fields behind the column's name
-    /// @param location from 1
+    /// @param steps the subscripts and fields after the column's name
+    /// @param location counted from 1
     record Place(int attribute, String name, List<Indirection> steps, int location) {}
 
     private AssignmentAnalyzer() {}
 
-    /// The new value of the whole column.
+    /// Returns the new value of the whole column.
     ///
-    /// @param present what it is before: for a place inside
+    /// @param present the column's old value, which an assignment to a part needs
     static Expr assign(
             QueryScope scope, TargetTables.Written table, Place place, Expr value, Expr present) {
         var column = table.column(place.attribute());
@@ -58,7 +59,7 @@ final class AssignmentAnalyzer {
         return coerced;
     }
 
-    /// Whether it puts something into a part of a column.
+    /// Returns true if the expression assigns to an element or a field.
     static boolean isStore(Expr expression) {
         return switch (expression) {
             case Expr.FieldStore _ -> true;
@@ -68,7 +69,7 @@ final class AssignmentAnalyzer {
         };
     }
 
-    /// The value that is stored, without the store around it.
+    /// Returns the assigned value, without the element and field assignments around it.
     static Expr stored(Expr assigned) {
         return switch (assigned) {
             case Expr.FieldStore store -> stored(store.values().getFirst());
@@ -78,14 +79,14 @@ final class AssignmentAnalyzer {
         };
     }
 
-    /// The new value of a variable, of which a place inside gets `value`.
+    /// Returns the new value of a variable after `value` is assigned to a part of it.
     static Expr store(
             QueryScope scope, Expr container, String name, List<Indirection> steps, Expr value) {
         var slot = new Slot(name, container.type(), container.typmod());
         return inside(scope, container, slot, steps, value, 0, false);
     }
 
-    /// What is written to: a column or a part of one.
+    /// The name and type of the column, element or field being assigned.
     private record Slot(String name, int type, int typmod) {}
 
     private static SqlException mismatch(
@@ -98,7 +99,7 @@ final class AssignmentAnalyzer {
                 .withHint("You will need to rewrite or cast the expression.");
     }
 
-    /// `container` after `value` was put into the place that the steps lead to.
+    /// Returns `container` with `value` assigned to the part that `steps` select.
     private static Expr inside(
             QueryScope scope,
             Expr container,
@@ -162,7 +163,7 @@ final class AssignmentAnalyzer {
         var rest = steps.subList(indices.size(), steps.size());
         var types = scope.analysis.types;
         int base = ArrayAndFieldAnalyzer.containerType(types, slot.type());
-        // Finds out the type of the place, and analyzes the subscripts.
+        // Analyzing the subscripts as a read yields the type of the element or slice.
         var read =
                 (Expr.Subscript) ArrayAndFieldAnalyzer.subscript(scope, container, indices, null);
         int typmod = types.baseTypmod(slot.type(), slot.typmod());

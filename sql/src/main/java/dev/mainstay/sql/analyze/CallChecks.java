@@ -7,8 +7,8 @@ import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Expr;
 import java.util.List;
 
-/// Whether a call's decorations, as DISTINCT or OVER, go with the kind of function; and the errors
-/// for functions that are not found.
+/// Checks that the clauses of a call, such as DISTINCT or OVER, suit the kind of function. It also
+/// builds the errors for missing and ambiguous functions.
 final class CallChecks {
 
     private CallChecks() {}

@@ -4,7 +4,8 @@ import dev.mainstay.sql.analyze.CoercionPath.Context;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Expr.Form;
 
-/// On whose wish an expression is converted, how that is shown, and where it was written.
+/// How to apply a cast: which casts are allowed, how the cast is deparsed, and where it was
+/// written.
 record CoercionMode(Context context, Form form, int location) {
 
     static final CoercionMode IMPLICIT = new CoercionMode(Context.IMPLICIT, Form.IMPLICIT_CAST, 0);
@@ -17,12 +18,12 @@ record CoercionMode(Context context, Form form, int location) {
         return new CoercionMode(Context.EXPLICIT, Form.EXPLICIT_CAST, location);
     }
 
-    /// The same as an inner step.
+    /// Returns the mode for an inner step of this cast, which is deparsed as implicit.
     CoercionMode hidden() {
         return new CoercionMode(context, Form.IMPLICIT_CAST, location);
     }
 
-    /// Where an error about converting `expression` points.
+    /// Returns the position for an error about converting `expression`.
     int place(Expr expression) {
         return location > 0 ? location : ExprLocations.of(expression);
     }

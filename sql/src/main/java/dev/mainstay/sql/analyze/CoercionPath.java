@@ -5,9 +5,9 @@ import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.TypeCategory;
 import dev.mainstay.sql.type.Oids;
 
-/// How a value of one type becomes one of another.
+/// How a value of one type is converted to another type. PostgreSQL: `find_coercion_pathway`.
 ///
-/// @param function what converts, where `way` is FUNCTION, else 0
+/// @param function the oid of the cast function for FUNCTION, else 0
 record CoercionPath(Way way, int function) {
 
     enum Way {
@@ -16,14 +16,14 @@ record CoercionPath(Way way, int function) {
         RELABEL,
         FUNCTION,
         VIA_TEXT,
-        /// Between integer and oid or a reg* type: the same four bytes to PostgreSQL, but other
-        /// objects here.
+        /// Between integer and oid or a reg* type. PostgreSQL relabels these, but here an oid is a
+        /// `Long`.
         VIA_OID,
         /// Element by element.
         ARRAY
     }
 
-    /// On whose wish a value is converted; each may do what those before it may.
+    /// Which casts are allowed. Each context also allows the casts of the contexts before it.
     enum Context {
         IMPLICIT,
         ASSIGNMENT,
@@ -41,7 +41,7 @@ record CoercionPath(Way way, int function) {
         return way != Way.NONE;
     }
 
-    /// Domains count as what they are made of.
+    /// Returns the path from `source` to `target`. A domain counts as its base type.
     static CoercionPath find(TypeCatalog types, int target, int source, Context context) {
         int to = types.base(target);
         int from = types.base(source);
@@ -54,7 +54,7 @@ record CoercionPath(Way way, int function) {
                     ? NONE
                     : switch (cast.method()) {
                         case FUNCTION ->
-                                // An oid is wider than the four bytes that the function gives.
+                                // The function returns an Integer, but an oid is a Long.
                                 from == Oids.INT2
                                                 && cast.function() == INT4_OF_INT2
                                                 && to != Oids.INT4
@@ -87,7 +87,7 @@ record CoercionPath(Way way, int function) {
         };
     }
 
-    /// What fits a value to its type's length: a cast from a type to itself.
+    /// Returns the length coercion of a type: the cast from the type to itself.
     static CoercionPath forTypmod(TypeCatalog types, int type) {
         int element = types.element(type);
         int base = element == 0 ? type : element;

@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Converts expressions to the types that are asked for.
+/// Adds the casts that convert an expression to a target type. PostgreSQL: `parse_coerce.c`.
 final class Coercions {
 
     private final AnalysisState analysis;
@@ -25,7 +25,8 @@ final class Coercions {
         return canCoerce(new int[] {source}, new int[] {target}, 1, context);
     }
 
-    /// Whether each source can become its target; polymorphic targets must agree with each other.
+    /// Returns true if each source type can be coerced to its target, and polymorphic targets agree
+    /// with each other.
     boolean canCoerce(int[] sources, int[] targets, int count, Context context) {
         boolean isGeneric = false;
         for (int i = 0; i < count; i++) {
@@ -53,7 +54,7 @@ final class Coercions {
                 || (target == Oids._RECORD && types.isCompositeArray(source));
     }
 
-    /// The expression as `target` with its typmod, or null if that cannot be.
+    /// Coerces the expression to `target` and `typmod`. Returns null if no cast is allowed.
     @Nullable Expr toTarget(Expr expression, int target, int typmod, CoercionMode manner) {
         int source = expression.type();
         if (!canCoerce(source, target, manner.context())) {
@@ -63,7 +64,7 @@ final class Coercions {
         return toTypmod(result, target, typmod, manner);
     }
 
-    /// For what [#canCoerce] has allowed. Does not yet fit the value to `typmod`.
+    /// Applies a coercion that [#canCoerce] has allowed. [#toTypmod] must still apply the length.
     Expr toType(Expr expression, int target, int typmod, CoercionMode manner) {
         int source = expression.type();
         if (source == target) {
@@ -105,11 +106,11 @@ final class Coercions {
         return convert(expression, target, typmod, manner);
     }
 
-    /// A literal's text becomes a value of the type that it turned out to have.
+    /// Parses a string literal as a value of the target type.
     private Expr literal(Expr.Const constant, int target, int typmod, CoercionMode manner) {
         int base = types.base(target);
         int baseTypmod = types.baseTypmod(target, typmod);
-        // Only intervals need to know the fields while they are read; all else is fitted after.
+        // Only the input of an interval depends on the typmod; other types are coerced afterwards.
         int inputTypmod = base == Oids.INTERVAL ? baseTypmod : -1;
         Object value = constant.value();
         if (value != null) {
@@ -148,7 +149,8 @@ final class Coercions {
                 "cannot cast type " + types.name(source) + " to " + types.name(target));
     }
 
-    /// Checks the constraints of domain `target`; answers the expression itself if it is none.
+    /// Adds the check of the domain `target`. Returns the expression unchanged if `target` is no
+    /// domain.
     private Expr toDomain(
             Expr expression, int knownBase, int knownTypmod, int target, CoercionMode manner) {
         int base = knownBase == 0 ? types.base(target) : knownBase;
@@ -160,7 +162,7 @@ final class Coercions {
         return new Expr.CoerceToDomain(fitted, target, -1, manner.form(), manner.location());
     }
 
-    /// Fits a value that has its type already to the type's length or precision.
+    /// Applies a length or precision to a value that already has the target type.
     Expr toTypmod(Expr expression, int target, int typmod, CoercionMode manner) {
         if (typmod == expression.typmod()) {
             return expression;
@@ -169,7 +171,7 @@ final class Coercions {
         if (path != null && path.exists()) {
             return apply(path, expression, target, typmod, manner);
         }
-        // Only says which typmod the outside sees.
+        // No conversion is needed: only label the value with the typmod.
         return expression instanceof Expr.Const(int type, _, var value, int place) && type == target
                 ? new Expr.Const(type, typmod, value, place)
                 : new Expr.Relabel(expression, target, typmod, manner.form(), manner.location());
@@ -194,7 +196,7 @@ final class Coercions {
             long oid = Integer.toUnsignedLong(value);
             return new Expr.Const(target, -1, oid, constant.location());
         }
-        // The reg* types would be written as names.
+        // Relabel a reg* value as oid first, or its text form would be a name.
         boolean isFromInteger = target != Oids.INT4;
         int first = isFromInteger ? Oids.OID : target;
         Expr plain =
@@ -207,7 +209,8 @@ final class Coercions {
                 : new Expr.Relabel(converted, target, -1, manner.form(), manner.location());
     }
 
-    /// Casts take the value, and those that want them the typmod and whether the cast is explicit.
+    /// Builds the call of a cast function. Its optional second and third arguments are the typmod
+    /// and whether the cast is explicit.
     private Expr callCast(
             int function, Expr expression, int target, int typmod, CoercionMode manner) {
         var procedure = BuiltInProcedures.get(function);
@@ -241,7 +244,7 @@ final class Coercions {
                 manner.location());
     }
 
-    /// For WHERE, AND and their like: `construct` names it in errors.
+    /// Coerces a condition to boolean. `construct`, such as WHERE or AND, appears in errors.
     Expr toBoolean(Expr expression, String construct) {
         return toSpecific(expression, Oids.BOOL, construct);
     }

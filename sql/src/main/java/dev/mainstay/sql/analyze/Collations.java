@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The collations by name.
+/// Looks up the built-in collations.
 public final class Collations {
 
     private static final Map<String, Integer> BY_NAME = new HashMap<>();
@@ -22,7 +22,7 @@ public final class Collations {
 
     private Collations() {}
 
-    /// The oid; 42704 if there is none.
+    /// Returns the oid of a collation. Throws 42704 if there is none.
     public static int find(List<String> name, int location) {
         var qualified = QualifiedName.of(name);
         var schema = qualified.schema();
@@ -38,7 +38,7 @@ public final class Collations {
         return oid;
     }
 
-    /// The name, or null if there is no such collation.
+    /// Returns the quoted name of a collation, or null if there is none.
     static @Nullable String name(int oid) {
         for (var entry : BY_NAME.entrySet()) {
             if (entry.getValue() == oid) {

@@ -13,13 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Puts the columns' defaults in, where a statement says DEFAULT or nothing at all.
+/// Fills in column defaults where a statement says DEFAULT or omits a column. PostgreSQL does this
+/// in its rewriter (`rewriteTargetListIU`).
 final class ColumnDefaults {
 
     private ColumnDefaults() {}
 
-    /// Completes the targets of an INSERT or an UPDATE. A column that then has none becomes NULL,
-    /// or what it is generated as.
+    /// Completes the target list of an INSERT or an UPDATE. Generated columns get no target, nor do
+    /// columns into which INSERT puts NULL by default.
     static void complete(QueryScope scope, TargetTables.Written table, OverridingKind override) {
         var query = scope.query;
         var relation = table.relation();
@@ -66,7 +67,7 @@ final class ColumnDefaults {
         query.targets = completed;
     }
 
-    /// A default of a column that a view computes could go nowhere.
+    /// Rejects a default on a computed column of a view, which has no table column to go to.
     private static void checkComputedDefaults(TargetTables.View view) {
         for (int i = 0; i < view.columns().size(); i++) {
             var column = view.relation().columns().get(i);
@@ -77,7 +78,7 @@ final class ColumnDefaults {
         }
     }
 
-    /// The assignments of ON CONFLICT DO UPDATE with defaults put in.
+    /// Returns the assignments of ON CONFLICT DO UPDATE with DEFAULT replaced.
     static List<Target> assignments(
             AnalysisState analysis, Relation relation, List<Target> targets) {
         var completed = new ArrayList<Target>(targets.size());
@@ -100,7 +101,7 @@ final class ColumnDefaults {
         return completed;
     }
 
-    /// 428C9 for a column that only computes its values.
+    /// Throws 428C9 for a GENERATED ALWAYS column.
     static void checkUpdate(Relation.Column column) {
         checkWritable(column, false, OverridingKind.NOT_SET);
     }
@@ -114,7 +115,8 @@ final class ColumnDefaults {
         return null;
     }
 
-    /// Whether a value may be given; with OVERRIDING USER VALUE it is left aside: then true.
+    /// Throws 428C9 if the column accepts no explicit value. Returns true if OVERRIDING USER VALUE
+    /// discards the value.
     private static boolean checkWritable(
             Relation.Column column, boolean isInsert, OverridingKind override) {
         boolean isUserValue = isInsert && override == OverridingKind.USER_VALUE;
@@ -165,7 +167,7 @@ final class ColumnDefaults {
         return values.rows().stream().allMatch(row -> row.get(place) instanceof Expr.Default);
     }
 
-    /// Replaces DEFAULT in the rows of VALUES: by NULL if nobody looks at that column.
+    /// Replaces DEFAULT in one column of VALUES by the default, or by NULL if the column is unused.
     private static void fillValues(
             QueryScope scope,
             TargetTables.Written table,
@@ -192,7 +194,7 @@ final class ColumnDefaults {
         }
     }
 
-    /// A view's own default for the column, else the table's.
+    /// Returns the view's default for the column, or else the table's.
     private static @Nullable Expr of(
             AnalysisState analysis, TargetTables.Written table, Relation.Column column) {
         var view = table.view();
@@ -215,7 +217,7 @@ final class ColumnDefaults {
         return of(analysis, table.relation(), column);
     }
 
-    /// The column's default, or that of its domain; null if there is none.
+    /// Returns the default of the column or of its domain, or null.
     static @Nullable Expr of(AnalysisState analysis, Relation relation, Relation.Column column) {
         if (column.identity() != IdentityKind.NONE) {
             return new Expr.NextValue(sequence(analysis, relation, column), column.type());

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Looks up columns and tables by the names that FROM gives them, from the innermost query
-/// outwards.
+/// Resolves column and table names against the items of FROM, from the innermost query outwards.
+/// PostgreSQL: `parse_relation.c`.
 final class ColumnLookup {
 
     private static final Map<String, NamespaceItem.Column> SYSTEM_COLUMNS =
@@ -22,7 +22,7 @@ final class ColumnLookup {
                     "cmax", system(-5, Oids.CID),
                     "tableoid", system(-6, Oids.OID));
 
-    /// An item, and how many queries outwards it stands.
+    /// An item, and how many query levels further out it is.
     record Found(NamespaceItem item, int levelsUp) {}
 
     private ColumnLookup() {}
@@ -35,7 +35,7 @@ final class ColumnLookup {
         return SYSTEM_COLUMNS.containsKey(name);
     }
 
-    /// The column of this name, or null. With `isLocal` only of this query.
+    /// Returns the column with this name, or null. With `isLocal`, outer queries are not searched.
     static Expr.@Nullable Var column(QueryScope scope, String name, boolean isLocal, int location) {
         int levelsUp = 0;
         for (QueryScope at = scope; at != null; at = at.parent) {
@@ -61,7 +61,7 @@ final class ColumnLookup {
         return null;
     }
 
-    /// The item's column of this name, or null.
+    /// Returns the item's column with this name, or null.
     static Expr.@Nullable Var columnOf(
             QueryScope scope, NamespaceItem item, int levelsUp, String name, int location) {
         var names = item.names();
@@ -121,7 +121,7 @@ final class ColumnLookup {
                 .at(location);
     }
 
-    /// The item that `alias` or `schema.table` stands for, or null.
+    /// Returns the item that `alias` or `schema.table` names, or null.
     static @Nullable Found table(
             QueryScope scope, @Nullable String schema, String name, int location) {
         int relation = 0;
@@ -179,7 +179,7 @@ final class ColumnLookup {
         }
     }
 
-    /// 42712 if a new item's name is taken.
+    /// Throws 42712 if an added item has the name of an existing item.
     static void checkNew(List<NamespaceItem> present, List<NamespaceItem> added) {
         for (var item : added) {
             if (!item.isTableVisible()) {
@@ -187,7 +187,7 @@ final class ColumnLookup {
             }
             for (var other : present) {
                 if (other.isTableVisible() && other.alias().equals(item.alias())) {
-                    // The same name of two tables in two schemas can be told apart.
+                    // Tables of the same name in different schemas can be told apart by the schema.
                     if (item.relation() != 0
                             && other.relation() != 0
                             && item.relation() != other.relation()) {

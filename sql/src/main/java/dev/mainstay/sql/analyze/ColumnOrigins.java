@@ -5,7 +5,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.RangeEntry;
 import org.jspecify.annotations.Nullable;
 
-/// The stored column that a result column shows unchanged: clients are told.
+/// Finds the table column that a result column passes on unchanged, for RowDescription.
 final class ColumnOrigins {
 
     record Origin(int table, int column) {}
@@ -23,7 +23,7 @@ final class ColumnOrigins {
         int column = variable.attribute();
         return switch (at.entry(variable.entry())) {
             case RangeEntry.Table table -> new Origin(table.relation(), column);
-            // A view is a table to whoever asks.
+            // Clients see the view as the origin, not the table below it.
             case RangeEntry.Subquery view when view.view() != 0 -> new Origin(view.view(), column);
             case RangeEntry.Subquery subquery -> ofTarget(subquery.query(), column);
             case RangeEntry.Join join ->

@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `column`, `table.column`, `schema.table.column`; also a table's name alone, for its whole row.
+/// Analyzes `column`, `table.column` and `schema.table.column`, and whole-row references.
+/// PostgreSQL: `transformColumnRef`.
 final class ColumnReferences {
 
     private static final int MAX_NAMES = 4;
@@ -62,7 +63,7 @@ final class ColumnReferences {
         throw UnknownNameErrors.column(scope, table, name, location);
     }
 
-    /// `table.*` as a value.
+    /// Analyzes `table.*` as a single row value.
     private static Expr wholeRow(QueryScope scope, List<String> names, int location) {
         if (names.isEmpty()) {
             throw new SqlException(SqlState.SYNTAX_ERROR, "syntax error at or near \"*\"")
@@ -109,12 +110,13 @@ final class ColumnReferences {
         throw UnknownNameErrors.column(scope, null, name, location);
     }
 
-    /// The row that a table's name stands for; a function that gives plain values is its value.
+    /// Returns the whole-row reference to an item. For a scalar function in FROM, returns its
+    /// value.
     static Expr wholeRow(QueryScope scope, NamespaceItem item, int levelsUp, int location) {
         var range = item.range();
         if (range instanceof RangeEntry.Subquery
                 && scope.up(levelsUp).entry(item.entry()) instanceof RangeEntry.Table) {
-            // A view that is written: its row is made of the table's.
+            // The statement writes this view, so build the view's row from the table's columns.
             List<Expr> fields = new ArrayList<>();
             item.columns().forEach(c -> fields.add(ColumnLookup.variable(c, levelsUp, location)));
             return new Expr.Row(rowType(scope, range), fields, item.names(), location);
@@ -158,7 +160,7 @@ final class ColumnReferences {
         return known == null || known.rowType() == 0 ? Oids.RECORD : known.rowType();
     }
 
-    /// The error for `(row).name`, where there is no such field.
+    /// Returns the error for `(row).name` if the row has no such field.
     static SqlException missingField(
             QueryScope scope, Expr row, String name, @Nullable Integer at) {
         int location = at == null ? ExprLocations.of(row) : at;

@@ -8,7 +8,8 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The type that several expressions can share: those of CASE, UNION, VALUES, ARRAY and their like.
+/// Chooses the common type of the inputs of CASE, UNION, VALUES, ARRAY and similar constructs.
+/// PostgreSQL: `select_common_type`.
 final class CommonType {
 
     private final TypeCatalog types;
@@ -19,7 +20,7 @@ final class CommonType {
         this.coercions = analysis.coercions;
     }
 
-    /// 42804 if there is none; `construct` names the place, as `CASE`.
+    /// Returns the common type. Throws 42804 if there is none, naming `construct`, such as `CASE`.
     int of(List<Expr> expressions, String construct) {
         int first = expressions.getFirst().type();
         if (first != Oids.UNKNOWN && expressions.stream().allMatch(e -> e.type() == first)) {
@@ -40,7 +41,7 @@ final class CommonType {
         return found == Oids.UNKNOWN ? Oids.TEXT : found;
     }
 
-    /// As [#of], of types alone; 0 if there is none.
+    /// Returns the common type of a list of types, or 0.
     int ofTypes(List<Integer> list) {
         int first = list.getFirst();
         if (first != Oids.UNKNOWN && list.stream().allMatch(type -> type == first)) {
@@ -64,7 +65,8 @@ final class CommonType {
                 || types.category(a) == types.category(b);
     }
 
-    /// The later type wins if the earlier one can become it and not the other way round.
+    /// Prefers `next` if `found` is not a preferred type and converts implicitly to `next`, but not
+    /// back.
     private int better(int found, int next) {
         if (next == Oids.UNKNOWN || next == found) {
             return found;
@@ -79,7 +81,7 @@ final class CommonType {
                 : found;
     }
 
-    /// Turns an expression into the type that [#of] has chosen.
+    /// Coerces an expression to the type that [#of] has chosen.
     Expr coerce(Expr expression, int type, String construct) {
         if (expression.type() == type) {
             return expression;

@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Operators, and what the grammar writes like them: IN, BETWEEN, IS DISTINCT FROM, NULLIF.
+/// Analyzes operators, and the constructs that parse like them: IN, BETWEEN, IS DISTINCT FROM and
+/// NULLIF.
 final class ComparisonAnalyzer {
 
     private static final List<String> EQUAL = List.of("=");
@@ -83,7 +84,7 @@ final class ComparisonAnalyzer {
         boolean isNot = operation.kind() == AExprKind.NOT_DISTINCT;
         var left = operation.lexpr();
         if (isNull(operation.rexpr()) || isNull(left)) {
-            // Against NULL itself it is a plain test.
+            // A comparison with a literal NULL becomes IS [NOT] NULL.
             var other = isNull(operation.rexpr()) && left != null ? left : operation.rexpr();
             return ExpressionAnalyzer.analyze(
                     scope, new Expression.NullTest(other, !isNot, operation.location()));
@@ -151,8 +152,8 @@ final class ComparisonAnalyzer {
                 location);
     }
 
-    /// IN becomes a search in an array where the list has values of one type, else a chain of
-    /// comparisons.
+    /// Analyzes IN. Items without columns become one `= ANY (array)` if they have a common type;
+    /// other items become a chain of comparisons.
     private static Expr in(QueryScope scope, AExpr operation, int location) {
         boolean isNot = operation.name().getFirst().equals("<>");
         var left = left(scope, operation);
@@ -178,7 +179,7 @@ final class ComparisonAnalyzer {
                 constants.clear();
             }
         }
-        // In their order, as far as they were not gathered.
+        // Compare one by one the items that did not go into the array.
         var rest = constants.isEmpty() ? others : new ArrayList<>(constants);
         if (!constants.isEmpty()) {
             rest.addAll(others);

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// CASE, COALESCE, GREATEST and LEAST: one of several values, all of a common type.
+/// Analyzes CASE, COALESCE, GREATEST and LEAST, which choose among values of a common type.
 final class ConditionalAnalyzer {
 
     private ConditionalAnalyzer() {}
@@ -36,7 +36,7 @@ final class ConditionalAnalyzer {
             conditions.add(analysis.coercions.toBoolean(condition, "CASE/WHEN"));
             results.add(ExpressionAnalyzer.analyze(scope, when.result()));
         }
-        // The default counts first when the type is chosen.
+        // ELSE comes first in the choice of the type, as in PostgreSQL.
         results.addFirst(
                 choice.defresult() == null
                         ? new Expr.Const(Oids.UNKNOWN, -1, null, 0)

@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// WITH, and references to its items.
+/// Analyzes WITH, and references to its items. PostgreSQL: `parse_cte.c`.
 final class CteAnalyzer {
 
     private CteAnalyzer() {}
@@ -34,7 +34,7 @@ final class CteAnalyzer {
         }
         scope.query.isRecursive = with.recursive();
         if (with.recursive()) {
-            // All see each other; one that is referred to early is analyzed then.
+            // All items see each other. A forward reference analyzes its item on demand.
             ctes.forEach(cte -> scope.ctes.put(cte.ctename(), new CteItem(cte)));
             for (var item : scope.ctes.values()) {
                 if (!item.isStarted) {
@@ -59,7 +59,8 @@ final class CteAnalyzer {
         item.traversal = SearchCycleAnalyzer.of(scope, written);
         var inner = scope.child();
         inner.recursion = scope.query.isRecursive ? item : null;
-        // What a recursive query's own WITH reads is computed once, not in each round.
+        // The WITH of a recursive query is computed once, so it must not hold the recursive
+        // reference.
         inner.recursionBar = scope.recursion == null ? null : "a subquery";
         var query = StatementAnalyzer.analyze(inner, written.ctequery());
         if (query.command != Query.Command.SELECT && scope.parent != null) {
@@ -121,7 +122,7 @@ final class CteAnalyzer {
                 .at(location);
     }
 
-    /// The recursive side must not have changed the types that it was shown.
+    /// Checks that the recursive term has kept the column types of the non-recursive term.
     private static void checkTypes(QueryScope scope, CteItem item, Query query) {
         var types = scope.analysis.types;
         for (int i = 0; i < item.width(); i++) {
@@ -142,7 +143,8 @@ final class CteAnalyzer {
         }
     }
 
-    /// The entry for a WITH item of this name, or null if there is none.
+    /// Adds a range table entry for the WITH item of this name. Returns null if there is no such
+    /// item.
     static @Nullable NamespaceItem reference(QueryScope scope, RangeVar name) {
         int levelsUp = 0;
         for (QueryScope at = scope; at != null; at = at.parent) {
@@ -176,8 +178,8 @@ final class CteAnalyzer {
         return RangeTable.cte(scope, item, levelsUp, isSelf, name.alias());
     }
 
-    /// An item may refer to itself once, on the second side of its UNION, where each of its rows
-    /// can be computed from one row of the round before.
+    /// Checks a recursive reference. It may appear once, in the second operand of the item's UNION,
+    /// and only where each new row follows from one row of the previous iteration.
     private static void checkRecursion(
             QueryScope scope, QueryScope owner, CteItem item, int location) {
         QueryScope top = scope;

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A WITH item on its way through analysis. With RECURSIVE its columns are known, and can be
-/// referred to, once the first side of its UNION is done.
+/// A WITH item during analysis. The columns of a recursive item are known, and can be referred to,
+/// as soon as its non-recursive term is analyzed.
 final class CteItem {
 
     final CommonTableExpr written;
@@ -30,12 +30,13 @@ final class CteItem {
         return written.ctename();
     }
 
-    /// The number of columns that its query gives; SEARCH and CYCLE add theirs behind.
+    /// Returns the number of columns of the item's query, without those that SEARCH and CYCLE
+    /// append.
     int width() {
         return traversal == null ? types.size() : types.size() - traversal.added().size();
     }
 
-    /// Takes names and types of the columns from a query's result.
+    /// Sets the item's column names and types from a query's targets.
     void define(List<Query.Target> targets) {
         var names = new ArrayList<String>();
         var foundTypes = new ArrayList<Integer>();

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.analyze;
 
-/// Where an expression of DDL stands, which decides what it may contain.
+/// The contexts of an expression outside a query, each of which limits what the expression may
+/// contain. It is the public subset of [ExpressionKind].
 public enum DdlExpressionKind {
     DEFAULT(ExpressionKind.DEFAULT),
     CHECK(ExpressionKind.CHECK),

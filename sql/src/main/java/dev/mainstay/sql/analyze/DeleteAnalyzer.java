@@ -3,7 +3,7 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.ast.PreparableStmt.DeleteStmt;
 import dev.mainstay.sql.query.Query;
 
-/// DELETE.
+/// Analyzes DELETE.
 final class DeleteAnalyzer {
 
     private DeleteAnalyzer() {}

@@ -4,7 +4,8 @@ import dev.mainstay.sql.query.Expr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where analyzed expressions begin in the text, for errors about them: from 1, 0 for nowhere.
+/// Finds where an analyzed expression begins in the statement's text, for errors. Positions count
+/// from 1; 0 means unknown.
 final class ExprLocations {
 
     private ExprLocations() {}
@@ -35,7 +36,7 @@ final class ExprLocations {
         };
     }
 
-    /// That of the first one that has a place.
+    /// Returns the position of the first expression that has one.
     static int of(List<Expr> expressions) {
         for (var expression : expressions) {
             int place = of(expression);

@@ -13,14 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Analyzes expressions: one rule per kind of node, the larger ones in classes of their own.
+/// Analyzes expressions: dispatches on the kind of node, and leaves the larger kinds to other
+/// classes. PostgreSQL: `transformExpr`.
 final class ExpressionAnalyzer {
 
     private static final int MAX_ROW_ENTRIES = 1_664;
 
     private ExpressionAnalyzer() {}
 
-    /// @param kind where the expression stands
+    /// Analyzes a whole expression in the clause `kind`.
     static Expr analyze(QueryScope scope, Expression expression, ExpressionKind kind) {
         var outer = scope.kind;
         scope.kind = kind;
@@ -31,7 +32,7 @@ final class ExpressionAnalyzer {
         }
     }
 
-    /// Part of an expression whose kind is known.
+    /// Analyzes an expression in the scope's current clause.
     static Expr analyze(QueryScope scope, Expression expression) {
         Interrupts.check();
         int location = expression.location() + 1;
@@ -86,7 +87,8 @@ final class ExpressionAnalyzer {
         return analyzed;
     }
 
-    /// A condition: WHERE, ON and their like, by whose name errors call it.
+    /// Analyzes a condition, and coerces it to boolean. `construct`, such as WHERE, appears in
+    /// errors.
     static Expr condition(
             QueryScope scope, Expression expression, ExpressionKind kind, String construct) {
         return scope.analysis.coercions.toBoolean(analyze(scope, expression, kind), construct);
@@ -152,7 +154,7 @@ final class ExpressionAnalyzer {
                     .at(location);
         }
         Collations.find(collate.collname(), location);
-        // What has no type yet must stay a plain constant.
+        // A literal of unknown type must stay a plain constant, so that it can still be coerced.
         return argument.type() == Oids.UNKNOWN
                 ? argument
                 : new Expr.Collate(argument, collate.collname().getLast(), location);

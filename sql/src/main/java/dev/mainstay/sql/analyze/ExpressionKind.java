@@ -2,7 +2,8 @@ package dev.mainstay.sql.analyze;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where an expression stands, which decides what it may contain.
+/// The clause that contains an expression, which decides what the expression may contain.
+/// PostgreSQL: `ParseExprKind`.
 enum ExpressionKind {
     OTHER("?", Allowed.ALL),
     JOIN_ON("JOIN/ON", "JOIN conditions", null, Allowed.NOTHING),
@@ -59,13 +60,14 @@ enum ExpressionKind {
         ALL
     }
 
-    /// How error messages call the clause.
+    /// The clause's name in error messages.
     final String title;
 
-    /// The place as in "are not allowed in check constraints".
+    /// The clause as named in "… are not allowed in check constraints".
     final String place;
 
-    /// The place as in "cannot use subquery in check constraint"; null where subqueries may stand.
+    /// The clause as named in "cannot use subquery in check constraint"; null if subqueries are
+    /// allowed.
     final @Nullable String subqueryFree;
 
     private final Allowed allowed;

@@ -14,13 +14,13 @@ import dev.mainstay.sql.query.Query.FromItem;
 import java.util.ArrayList;
 import java.util.List;
 
-/// FROM: its items become entries of the range table, and what they are called becomes visible.
+/// Analyzes FROM: adds its items to the range table, and their names to the namespace.
 final class FromAnalyzer {
 
-    /// One item of FROM.
+    /// One analyzed item of FROM.
     ///
-    /// @param top the item itself, for the columns of a join around it
-    /// @param namespace all names that it adds
+    /// @param top the item itself, whose columns an enclosing join takes over
+    /// @param namespace all names that the item makes visible
     record Item(FromItem from, NamespaceItem top, List<NamespaceItem> namespace) {
 
         static Item of(NamespaceItem item) {
@@ -34,7 +34,7 @@ final class FromAnalyzer {
         for (var written : items) {
             var item = item(scope, written);
             ColumnLookup.checkNew(scope.namespace, item.namespace());
-            // Until the clause ends, only LATERAL items may look at those before them.
+            // Until FROM ends, only LATERAL items may refer to earlier items.
             for (var added : item.namespace()) {
                 scope.namespace.add(added.lateral(true, true));
             }
@@ -96,7 +96,8 @@ final class FromAnalyzer {
         return Item.of(RangeTable.subquery(scope, query, subselect.lateral(), subselect.alias()));
     }
 
-    /// Names that stay for qualified use only, under a join that shows all columns.
+    /// Returns the items with their unqualified columns hidden, because a join now provides the
+    /// columns.
     static List<NamespaceItem> withoutColumns(List<NamespaceItem> namespace) {
         var hidden = new ArrayList<NamespaceItem>(namespace.size() + 1);
         for (var item : namespace) {

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Functions in FROM: which columns they give.
+/// Analyzes functions in FROM, and determines their result columns.
 final class FromFunctionAnalyzer {
 
     private final QueryScope scope;
@@ -35,7 +35,7 @@ final class FromFunctionAnalyzer {
         this.count = count;
     }
 
-    /// A function as written, with its own list of columns.
+    /// A function call as written, with its column definition list.
     private record Item(Expression call, List<ColumnDef> columns) {}
 
     static NamespaceItem analyze(QueryScope scope, RangeFunction function) {
@@ -52,7 +52,7 @@ final class FromFunctionAnalyzer {
         return table.entry(function, ResultColumnNames.of(items.getFirst().call(), null));
     }
 
-    /// `unnest` of several arrays is several functions side by side.
+    /// Returns the calls. `unnest(a, b)` is expanded to `ROWS FROM (unnest(a), unnest(b))`.
     private static List<Item> items(RangeFunction function) {
         var items = new ArrayList<Item>();
         for (var item : function.functions()) {

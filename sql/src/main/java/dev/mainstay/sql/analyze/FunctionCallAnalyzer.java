@@ -15,14 +15,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls of functions, aggregates and window functions; also `type(x)` and `column(row)`.
+/// Analyzes calls of functions, aggregates and window functions, and the forms `type(x)` and
+/// `column(row)`. PostgreSQL: `ParseFuncOrColumn`.
 final class FunctionCallAnalyzer {
 
     private static final int MAX_ARGUMENTS = 100;
 
-    /// A call whose arguments are analyzed and whose function is found.
+    /// A call with its function resolved.
     ///
-    /// @param arguments converted to what the function takes, defaults included
+    /// @param arguments coerced to the parameter types, with defaults added
     record Resolved(
             FuncCall written,
             Procedure procedure,
@@ -111,7 +112,7 @@ final class FunctionCallAnalyzer {
             }
         }
         if (call.aggWithinGroup()) {
-            // Looked up with the function, then told apart again.
+            // The WITHIN GROUP keys count as arguments in the lookup, and are split off afterwards.
             for (var item : call.aggOrder()) {
                 arguments.add(
                         ExpressionAnalyzer.analyze(scope, item.node(), ExpressionKind.ORDER_BY));
@@ -120,7 +121,8 @@ final class FunctionCallAnalyzer {
         return arguments;
     }
 
-    /// `column(row)`, which means `row.column` if there is no such function.
+    /// Analyzes `column(row)` as `row.column`, once no such function was found. Returns null if
+    /// that fails too.
     private static @Nullable Expr fieldCall(
             QueryScope scope, FuncCall call, List<Expr> arguments, List<String> names) {
         boolean isPlain =
@@ -142,7 +144,8 @@ final class FunctionCallAnalyzer {
                 : null;
     }
 
-    /// `row.name`: a column, or a function of the row; null if there is neither.
+    /// Analyzes `row.name` as a field, or else as the call `name(row)`. Returns null if neither
+    /// exists.
     static @Nullable Expr ofRow(QueryScope scope, String name, Expr row, int location) {
         var field = RowFieldLookup.field(scope, row, name, location);
         if (field != null) {
@@ -167,7 +170,7 @@ final class FunctionCallAnalyzer {
         };
     }
 
-    /// Adds defaults, settles polymorphic types, converts the arguments.
+    /// Adds defaults, resolves polymorphic types, and coerces the arguments.
     private static Resolved resolve(
             QueryScope scope,
             FuncCall call,
@@ -217,7 +220,7 @@ final class FunctionCallAnalyzer {
         return List.of(sorted);
     }
 
-    /// The last arguments as the one array that the function takes.
+    /// Packs the last `count` arguments into the array of the VARIADIC parameter.
     private static List<Expr> gather(
             QueryScope scope, List<Expr> arguments, int count, int elementType) {
         int fixed = arguments.size() - count;

@@ -14,15 +14,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the function that a call means.
+/// Resolves the name and the arguments of a call to a function. PostgreSQL: `func_get_detail`.
 final class FunctionLookup {
 
-    /// What a call turned out to be.
+    /// The result of a lookup.
     sealed interface Found {
 
         record Function(Procedure procedure, OverloadCandidate candidate) implements Found {}
 
-        /// `type(value)`: a conversion in the form of a call.
+        /// `type(value)`: a cast written as a call.
         record Conversion(int type) implements Found {}
 
         record Ambiguous() implements Found {}
@@ -39,8 +39,8 @@ final class FunctionLookup {
         this.analysis = analysis;
     }
 
-    /// @param names of the last arguments that are written with one
-    /// @param isSpread whether arguments may be gathered for a VARIADIC parameter
+    /// @param names the names of the trailing named arguments
+    /// @param isSpread whether several arguments may match a VARIADIC parameter
     Found find(
             List<String> name,
             List<Expr> arguments,
@@ -172,7 +172,7 @@ final class FunctionLookup {
                 procedure.oid(), types, variadics, missing, order, pathPosition);
     }
 
-    /// Which parameter each argument is for; null if the names do not fit.
+    /// Returns the parameter index for each argument, or null if the names do not match.
     private static int @Nullable [] order(Procedure procedure, int count, List<String> names) {
         int declared = procedure.argumentTypes().size();
         var inputs = inputNames(procedure);
@@ -217,8 +217,8 @@ final class FunctionLookup {
         return inputs;
     }
 
-    /// Of two that take the same arguments, the one earlier in the path is meant, then the one that
-    /// is not variadic; if that does not decide, the call is ambiguous.
+    /// Adds a candidate. Of two with the same argument types, the one earlier in the search path
+    /// wins, then the one that is not variadic. If neither wins, the entry is marked as ambiguous.
     private static void add(List<OverloadCandidate> found, OverloadCandidate candidate, int count) {
         for (int i = 0; i < found.size(); i++) {
             var other = found.get(i);

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// GROUP BY: plain items, and grouping sets multiplied out.
+/// Analyzes GROUP BY, and expands ROLLUP, CUBE and GROUPING SETS to a flat list of sets.
 final class GroupByAnalyzer {
 
     private static final int MAX_SETS = 4_096;
@@ -46,7 +46,7 @@ final class GroupByAnalyzer {
         return sets.stream().map(set -> set.stream().sorted().toList()).toList();
     }
 
-    /// `(a, b)` in GROUP BY is two items.
+    /// Flattens parenthesized lists: `(a, b)` in GROUP BY is two items.
     private static List<Expression> flatten(List<Expression> items) {
         var flat = new ArrayList<Expression>(items.size());
         for (var item : items) {
@@ -59,7 +59,7 @@ final class GroupByAnalyzer {
         return flat;
     }
 
-    /// The group number of an item, added to `clauses` unless it is there.
+    /// Adds an item to `clauses` unless it is there, and returns its group number.
     private static int item(
             QueryScope scope, List<GroupClause> clauses, Expression item, ExpressionKind kind) {
         int index =
@@ -70,7 +70,7 @@ final class GroupByAnalyzer {
         return TargetListAnalyzer.group(scope.query, index);
     }
 
-    /// PARTITION BY, whose items are only expressions.
+    /// Analyzes PARTITION BY, whose items are never names or numbers of result columns.
     static List<GroupClause> partition(QueryScope scope, List<Expression> items) {
         var clauses = new ArrayList<GroupClause>();
         for (var item : flatten(items)) {
@@ -106,7 +106,7 @@ final class GroupByAnalyzer {
         return elements;
     }
 
-    /// One item, or several in parentheses that go together.
+    /// Returns the group numbers of one item, or of a parenthesized list of items.
     private static List<Integer> element(QueryScope scope, Expression item) {
         var groups = new ArrayList<Integer>();
         for (var part : flatten(List.of(item))) {
@@ -152,7 +152,7 @@ final class GroupByAnalyzer {
         return List.copyOf(all);
     }
 
-    /// Several items with sets: each of the one with each of the other.
+    /// Returns the cross product of two lists of grouping sets.
     private static List<List<Integer>> product(
             List<List<Integer>> left, List<List<Integer>> right, int location) {
         if ((long) left.size() * right.size() > MAX_SETS) {

@@ -14,13 +14,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-/// Whether a grouped query uses only what each group has one value of: its keys, aggregates, and
-/// columns that follow from a primary key among the keys.
+/// Checks that a grouped query uses only grouping keys, aggregates, and columns that depend on a
+/// grouped primary key. PostgreSQL: `parseCheckAggregates`.
 final class GroupingCheck {
 
     private final QueryScope scope;
 
-    /// By [LocationStripper#hash].
+    /// The grouping keys, by [LocationStripper#hash].
     private final Map<Integer, List<Expr>> keys = new HashMap<>();
 
     private final boolean hasOnlyColumns;
@@ -45,7 +45,7 @@ final class GroupingCheck {
                         .allMatch(key -> key instanceof Expr.Var);
     }
 
-    /// Keys that are in every grouping set: only they can determine other columns.
+    /// The keys that are in every grouping set. Only they can determine other columns.
     private final List<Expr> commonKeys = new ArrayList<>();
 
     private static List<Integer> commonGroups(Query query) {
@@ -96,7 +96,7 @@ final class GroupingCheck {
         return false;
     }
 
-    /// Columns of joins as what they stand for, so that all ways to name one are alike.
+    /// Replaces columns of joins by their expressions, so that all names of a column compare equal.
     private Expr flat(Expr expression) {
         if (expression instanceof Expr.Var variable
                 && variable.levelsUp() == 0
@@ -174,7 +174,7 @@ final class GroupingCheck {
         }
     }
 
-    /// A column as the grouped query itself names it.
+    /// Returns the column as seen from the grouped query's own level.
     private static Expr.Var own(Expr.Var column) {
         return new Expr.Var(
                 column.entry(), column.attribute(), column.type(), column.typmod(), 0, 0);
@@ -208,7 +208,8 @@ final class GroupingCheck {
                 .at(written.location());
     }
 
-    /// Whether the table's whole primary key is grouped by.
+    /// Returns true if the query groups by the whole primary key of the column's table, and records
+    /// that dependency.
     private boolean isDetermined(Expr.Var column) {
         if (!(scope.entry(column.entry()) instanceof RangeEntry.Table table)) {
             return false;

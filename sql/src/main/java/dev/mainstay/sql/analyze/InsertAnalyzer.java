@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// INSERT. Its source is a select list of its own for one row of VALUES, an entry of the range
-/// table for several, or a subquery.
+/// Analyzes INSERT. One row of VALUES becomes the target list; several rows, or a SELECT, become a
+/// range table entry.
 final class InsertAnalyzer {
 
     private final QueryScope scope;
@@ -96,7 +96,7 @@ final class InsertAnalyzer {
         return found;
     }
 
-    /// The stored column behind one of the view, 0 if there is none.
+    /// Returns the table column behind a column of the view, or 0 if the column is computed.
     private static int stored(TargetTables.@Nullable View view, int number) {
         if (view == null) {
             return number;
@@ -127,7 +127,7 @@ final class InsertAnalyzer {
         setTargets(assigned(row));
     }
 
-    /// The new row of MERGE's INSERT.
+    /// Analyzes the INSERT action of MERGE, and returns its target list.
     ///
     /// @param values empty for DEFAULT VALUES
     static List<Target> ofMerge(
@@ -170,7 +170,8 @@ final class InsertAnalyzer {
             var target = query.targets.get(i);
             if (!target.isJunk()) {
                 var expression = target.expression();
-                // Literals are taken as such, so that they can become what the column is.
+                // Pull untyped literals out of the subquery, so that they can take the column's
+                // type.
                 boolean isLiteral =
                         expression.type() == Oids.UNKNOWN
                                 && (expression instanceof Expr.Const
@@ -183,8 +184,8 @@ final class InsertAnalyzer {
                                         0,
                                         ExprLocations.of(expression)));
                 if (isLiteral && expression instanceof Expr.Param) {
-                    // Nobody reads this column of the subquery; it must not make the parameter
-                    // text.
+                    // This column of the subquery is now unused, and must not force the parameter
+                    // to text.
                     query.targets.set(i, target.with(new Expr.Const(Oids.TEXT, -1, null, 0)));
                 }
                 column++;
@@ -229,7 +230,7 @@ final class InsertAnalyzer {
         setTargets(assigned(variables));
     }
 
-    /// One row, each value fitted to its column.
+    /// Coerces each value of a row to its target column.
     private List<Expr> assigned(List<Expr> row) {
         if (row.size() > places.size()) {
             throw new SqlException(

@@ -15,7 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// JOIN: its condition, and its columns: first those that USING or NATURAL merges.
+/// Analyzes a JOIN: its condition, and its result columns, of which those merged by USING or
+/// NATURAL come first.
 final class JoinAnalyzer {
 
     private final QueryScope scope;
@@ -25,7 +26,7 @@ final class JoinAnalyzer {
 
     private final List<String> names = new ArrayList<>();
 
-    /// What each column stands for; null for one that only the join has.
+    /// The input column behind each result column; null for a column that the join computes.
     private final List<@Nullable Column> columns = new ArrayList<>();
 
     private final List<Expr> expressions = new ArrayList<>();
@@ -40,7 +41,7 @@ final class JoinAnalyzer {
 
     static FromAnalyzer.Item analyze(QueryScope scope, JoinExpr written) {
         var left = side(scope, written, written.larg(), JoinType.RIGHT);
-        // LATERAL on the right side may look at the left one, if rows come from there.
+        // LATERAL on the right side may refer to the left side only in an inner or a left join.
         boolean isAllowed =
                 written.jointype() == JoinType.INNER || written.jointype() == JoinType.LEFT;
         int outside = scope.namespace.size();
@@ -51,7 +52,7 @@ final class JoinAnalyzer {
         return new JoinAnalyzer(scope, written, left, right).join();
     }
 
-    /// @param weak the kind of join in which this side may be null
+    /// @param weak the join type in which this side is the nullable one
     private static FromAnalyzer.Item side(
             QueryScope scope, JoinExpr written, TableRef side, JoinType weak) {
         var outer = scope.recursionBar;
@@ -90,7 +91,7 @@ final class JoinAnalyzer {
             namespace.add(merged);
         }
         if (written.alias() != null) {
-            // It hides all names inside.
+            // An alias on the join hides all names inside it.
             namespace.clear();
         }
         namespace.add(item.visible(written.alias() != null, true));
@@ -173,7 +174,7 @@ final class JoinAnalyzer {
         return found;
     }
 
-    /// The value of a merged column comes from the side that always has a row.
+    /// Adds a column of USING. Its value comes from the side that cannot be null-extended.
     private void merge(String name, Column a, Column b) {
         var common = scope.analysis.commonType;
         Expr first = ColumnLookup.variable(a, 0, 0);

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Subscripts of jsonb: keys as text, places as integers.
+/// Analyzes subscripts of jsonb: text for object keys, integers for array indexes.
 final class JsonSubscriptAnalyzer {
 
     private JsonSubscriptAnalyzer() {}

@@ -8,7 +8,7 @@ import dev.mainstay.sql.query.ExprTree;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// LIMIT and OFFSET, which see no columns.
+/// Analyzes LIMIT and OFFSET, which must not refer to columns of their own query.
 final class LimitAnalyzer {
 
     private LimitAnalyzer() {}

@@ -7,7 +7,7 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 
-/// Literals as values.
+/// Turns literals into constants.
 final class LiteralAnalyzer {
 
     private final AnalysisState analysis;
@@ -21,7 +21,7 @@ final class LiteralAnalyzer {
                         new RegTypeNames(analysis.catalog, analysis.searchPath, session.names()));
     }
 
-    /// A literal as the lexer typed it; a string's type is still unknown.
+    /// Returns the constant for a literal. A string still has the type `unknown`.
     Expr of(Constant constant, int location) {
         return switch (constant) {
             case Constant.IntegerValue(int value) -> new Expr.Const(Oids.INT4, -1, value, location);
@@ -40,18 +40,18 @@ final class LiteralAnalyzer {
         if (digits.length() < 20 && digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
             try {
                 long value = Long.parseLong(text);
-                // Only the sign made it small enough: the smallest integer.
+                // -2147483648 arrives here, because it fits an int only with its sign.
                 return value == (int) value
                         ? new Expr.Const(Oids.INT4, -1, (int) value, location)
                         : new Expr.Const(Oids.INT8, -1, value, location);
             } catch (NumberFormatException _) {
-                // Too long for eight bytes: numeric.
+                // Too large for bigint, so it is numeric.
             }
         }
         return new Expr.Const(Oids.NUMERIC, -1, read(Oids.NUMERIC, text, -1, location), location);
     }
 
-    /// The value that a literal's text means for a type that is no domain.
+    /// Parses a literal's text with the input function of a type, which must not be a domain.
     Object read(int type, String text, int typmod, int location) {
         try {
             var builtIn = Types.of(type);

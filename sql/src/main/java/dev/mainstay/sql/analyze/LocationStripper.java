@@ -8,13 +8,13 @@ import dev.mainstay.sql.type.ValueIdentity;
 import java.util.List;
 import java.util.Objects;
 
-/// Expressions without the places where they were written: to compare them, and for those that do
-/// not stand in the statement's text.
+/// Compares analyzed expressions regardless of where and in which form they were written, for
+/// example to match ORDER BY or GROUP BY with the select list.
 final class LocationStripper {
 
     private LocationStripper() {}
 
-    /// Whether two expressions say the same, wherever and in whatever form they were written.
+    /// Returns true if the expressions are equal apart from locations and the form of casts.
     static boolean areEqual(Expr a, Expr b) {
         if (a instanceof Expr.Var x && b instanceof Expr.Var y) {
             return x.entry() == y.entry()
@@ -26,7 +26,7 @@ final class LocationStripper {
                         .equals(CanonicalExpressions.strip(QueryEquality.adopted(b, a)));
     }
 
-    /// A number that is the same for expressions that [#areEqual].
+    /// Returns a hash code that is consistent with [#areEqual].
     static int hash(Expr expression) {
         int[] hash = {
             switch (expression) {
@@ -41,7 +41,7 @@ final class LocationStripper {
         return hash[0];
     }
 
-    /// Tells most different expressions apart without copying them.
+    /// Rules out most unequal expressions without copying them.
     private static boolean mayBeEqual(Expr a, Expr b) {
         if (a instanceof Expr.Const x && b instanceof Expr.Const y) {
             return x.type() == y.type() && ValueIdentity.isSame(x.value(), y.value());
@@ -71,7 +71,7 @@ final class LocationStripper {
         return true;
     }
 
-    /// What was written, where the expression was converted without being asked to.
+    /// Removes implicit casts from the top of an expression.
     static Expr withoutCasts(Expr expression) {
         return switch (expression) {
             case Expr.FunctionCall e when e.form() == Expr.Form.IMPLICIT_CAST ->

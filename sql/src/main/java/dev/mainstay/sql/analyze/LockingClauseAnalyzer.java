@@ -8,7 +8,7 @@ import dev.mainstay.sql.query.Query;
 import dev.mainstay.sql.query.Query.RowMark;
 import dev.mainstay.sql.query.RangeEntry;
 
-/// FOR UPDATE and its like: which entries of the range table are locked, how.
+/// Analyzes locking clauses such as FOR UPDATE into the query's row marks.
 final class LockingClauseAnalyzer {
 
     private LockingClauseAnalyzer() {}
@@ -114,7 +114,7 @@ final class LockingClauseAnalyzer {
                 .at(location);
     }
 
-    /// Joins have a name only if one was given, perhaps by USING.
+    /// Returns true if the entry has this name. A join has a name only through AS or USING … AS.
     private static boolean isNamed(QueryScope scope, RangeEntry entry, int place, String name) {
         if (entry instanceof RangeEntry.Join) {
             for (var item : scope.namespace) {
@@ -127,7 +127,8 @@ final class LockingClauseAnalyzer {
         return entry.isInFrom() && entry.alias().equals(name);
     }
 
-    /// Of several clauses for one table the strongest counts, and of waits the shortest.
+    /// Adds a row mark. Of several clauses for one table, the strongest lock and the least patient
+    /// wait policy win.
     private static void mark(Query query, LockingClause clause, int entry, boolean isPushedDown) {
         var strength = clause.strength();
         var waiting = clause.waitPolicy();

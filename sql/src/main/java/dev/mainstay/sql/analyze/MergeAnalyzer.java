@@ -14,7 +14,7 @@ import dev.mainstay.sql.query.Query.Target;
 import java.util.ArrayList;
 import java.util.List;
 
-/// MERGE: the source joined with the table, and what becomes of each row.
+/// Analyzes MERGE into a join of the source with the target table, and a list of actions.
 final class MergeAnalyzer {
 
     private MergeAnalyzer() {}
@@ -48,7 +48,7 @@ final class MergeAnalyzer {
                         0));
         for (var when : merge.mergeWhenClauses()) {
             scope.namespace = new ArrayList<>(source);
-            // Without a partner there is no row of the table to look at.
+            // WHEN NOT MATCHED has no target row to refer to.
             scope.namespace.add(when.matched() ? table.item() : table.item().visible(false, false));
             query.mergeActions.add(action(scope, table, when));
         }

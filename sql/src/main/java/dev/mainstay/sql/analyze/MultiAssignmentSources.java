@@ -13,7 +13,7 @@ import dev.mainstay.sql.query.Expr;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What stands behind `SET (a, b) =`: a row, or a subquery that gives one.
+/// Analyzes the source of `SET (a, b) = source`: a row, or a subquery that returns one row.
 final class MultiAssignmentSources {
 
     private MultiAssignmentSources() {}
@@ -42,8 +42,8 @@ final class MultiAssignmentSources {
         return values;
     }
 
-    /// `(SELECT ROW(s.*) FROM (subquery) s)`, and of that one field a column: the subquery itself
-    /// is the same object in all of them, so that it need run only once.
+    /// Wraps the subquery as `(SELECT ROW(s.*) FROM (subquery) s)`, and returns one field of that
+    /// row for each column. All fields share one subquery object, so that it need run only once.
     private static List<Expr> columns(QueryScope scope, Expression.SubLink link) {
         var alias = new TableRef.Alias("*SELECT*", List.of());
         var star = new ColumnRef(List.of(alias.aliasname()), true, link.location());

@@ -3,16 +3,17 @@ package dev.mainstay.sql.analyze;
 import dev.mainstay.sql.query.RangeEntry;
 import java.util.List;
 
-/// An entry of the range table as names can reach it: which of its columns, and whether at all.
+/// A range table entry with the names by which it is visible. PostgreSQL: `ParseNamespaceItem`.
 ///
-/// @param alias by which columns are qualified
-/// @param entry its place in the range table, from 1
-/// @param relation the table's oid if `schema.table` finds it: not with an alias; else 0
-/// @param columns what each column's name stands for, by attribute number
-/// @param isTableVisible whether `alias.column` finds it
-/// @param areColumnsVisible whether `column` alone does
-/// @param isLateralOnly only LATERAL items may refer to it for now; without `isLateralAllowed` not
-///   even those, because of the join's kind
+/// @param alias the name that qualifies its columns
+/// @param entry its index in the range table, from 1
+/// @param relation the table's oid if `schema.table` finds the item, which an alias prevents; else
+///   0
+/// @param columns the column behind each of the `names`
+/// @param isTableVisible whether `alias.column` finds the item
+/// @param areColumnsVisible whether an unqualified `column` finds it
+/// @param isLateralOnly whether only LATERAL items may refer to it for now
+/// @param isLateralAllowed false if the join type forbids even that
 record NamespaceItem(
         String alias,
         int entry,

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Reads texts that name an object, as `'users'::regclass` does.
+/// Parses the text of a reg* value, such as `'users'::regclass`, and looks up the object's oid.
 final class ObjectNameReader {
 
     private static final int PG_CATALOG = 11;
@@ -64,7 +64,7 @@ final class ObjectNameReader {
                 "relation \"" + String.join(".", names) + "\" does not exist");
     }
 
-    /// Errors inside of the text have no place in the statement.
+    /// Resolves a type name. Errors carry no position, since the text is not the statement's.
     private int type(String text) {
         TypeName written;
         try {
@@ -140,7 +140,7 @@ final class ObjectNameReader {
                 SqlState.UNDEFINED_FUNCTION, "function \"" + text + "\" does not exist");
     }
 
-    /// An operator's name without its schema, which must be `pg_catalog`.
+    /// Returns an operator's name without its schema; empty unless the schema is `pg_catalog`.
     private String operatorName(String text) {
         int dot = text.lastIndexOf('.');
         if (dot < 0) {
@@ -186,7 +186,7 @@ final class ObjectNameReader {
         return operator.oid();
     }
 
-    /// `name(type, type)`, taken apart.
+    /// The parts of `name(type, type)`.
     private record Signature(String name, List<String> types) {
 
         static Signature split(String text) {
@@ -231,7 +231,7 @@ final class ObjectNameReader {
         return new SqlException(SqlState.INVALID_NAME, "invalid name syntax");
     }
 
-    /// The parts of a dotted name; those not in quotes in lower case.
+    /// Splits a dotted name, and folds unquoted parts to lower case.
     private static List<String> parts(String text) {
         var parts = new ArrayList<String>();
         int at = 0;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// ON CONFLICT: which unique indexes are meant, and what to do with the row that is there.
+/// Analyzes ON CONFLICT: finds the candidate arbiter indexes, and analyzes DO UPDATE.
 final class OnConflictAnalyzer {
 
     private record Candidates(List<Integer> indexes, Query.@Nullable Inference inference) {}
@@ -68,7 +68,7 @@ final class OnConflictAnalyzer {
                 excluded.entry());
     }
 
-    /// EXCLUDED has a view's columns if the row was proposed to one.
+    /// Gives EXCLUDED the view's columns if the statement inserts through a view.
     private static NamespaceItem shown(
             QueryScope scope, TargetTables.Written table, NamespaceItem excluded) {
         var view = table.view();

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the operator that is meant, and makes its call.
+/// Resolves an operator by its name and operand types, and builds the call. PostgreSQL:
+/// `parse_oper.c`.
 final class OperatorLookup {
 
     private static final int PG_CATALOG = 11;
@@ -26,12 +27,11 @@ final class OperatorLookup {
         this.types = analysis.types;
     }
 
-    /// The call of an operator, a prefix one without `left`.
+    /// Builds an operator call. `left` is null for a prefix operator.
     Expr call(List<String> name, @Nullable Expr left, Expr right, int location) {
         return call(OperatorForm.PLAIN, name, left, right, location);
     }
 
-    /// @param kind as in [Expr.OperatorCall]
     Expr call(OperatorForm kind, List<String> name, @Nullable Expr left, Expr right, int location) {
         int rightType = right.type();
         var operator =
@@ -57,7 +57,7 @@ final class OperatorLookup {
         return analysis.coercions.toType(argument, type, -1, CoercionMode.IMPLICIT);
     }
 
-    /// `left operator ANY (right)`, or ALL.
+    /// Builds `left operator ANY (right)`, or ALL.
     Expr callOnArray(List<String> name, boolean isAll, Expr left, Expr right, int location) {
         int arrayType = right.type();
         int element = arrayType == Oids.UNKNOWN ? Oids.UNKNOWN : types.baseElement(arrayType);
@@ -189,7 +189,7 @@ final class OperatorLookup {
         return BuiltInOperators.get(best.oid());
     }
 
-    /// All operators are built in; a schema before the name must be theirs.
+    /// Returns the operators with this name. All are built in, so only `pg_catalog` has any.
     private List<Operator> named(List<String> name, int location) {
         if (name.size() > 1) {
             var qualified = QualifiedName.of(name);

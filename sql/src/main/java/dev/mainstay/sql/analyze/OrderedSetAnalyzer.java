@@ -10,11 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The aggregates with WITHIN GROUP: ordered-set ones, as `percentile_cont`, and hypothetical-set
-/// ones, as `rank`, whose direct arguments are a row to look for.
+/// Checks the arguments of aggregates with WITHIN GROUP: ordered-set aggregates such as
+/// `percentile_cont`, and hypothetical-set aggregates such as `rank`.
 final class OrderedSetAnalyzer {
 
-    /// How many direct arguments each takes; -1 for hypothetical-set ones: as many as it sorts by.
+    /// The number of direct arguments, by the aggregate's oid. A hypothetical-set aggregate has -1:
+    /// it takes one for each sort key.
     private static final Map<Integer, Integer> DIRECT = new HashMap<>();
 
     static {
@@ -34,7 +35,8 @@ final class OrderedSetAnalyzer {
         return DIRECT.containsKey(procedure.oid());
     }
 
-    /// Checks the number of arguments and gives the hypothetical row the types of what is sorted.
+    /// Checks the number of direct arguments, and coerces each hypothetical argument and its sort
+    /// key to a common type.
     static void unify(
             QueryScope scope,
             Procedure procedure,
@@ -69,7 +71,7 @@ final class OrderedSetAnalyzer {
         }
         var common = scope.analysis.commonType;
         for (int i = 0; i < direct; i++) {
-            // What is sorted decides first.
+            // The sort key comes first in the choice of the type.
             var pair = List.of(arguments.get(direct + i), arguments.get(i));
             int type = common.of(pair, "WITHIN GROUP");
             arguments.set(i, common.coerce(arguments.get(i), type, "WITHIN GROUP"));

@@ -2,15 +2,15 @@ package dev.mainstay.sql.analyze;
 
 import org.jspecify.annotations.Nullable;
 
-/// A function or an operator that a call may mean.
+/// A function or an operator that a call may resolve to.
 ///
-/// @param oid 0 where several are equally good
-/// @param types what it takes, in the order of the call's arguments, VARIADIC ones spread out
-/// @param variadics how many arguments go into the VARIADIC parameter, 0 if they are not spread out
-/// @param defaults how many arguments are missing at the end
-/// @param order with named arguments: the parameter, from 0, for each one of the call, then for
-///   each missing one
-/// @param pathPosition of its schema in the search path
+/// @param oid 0 if several are equally good
+/// @param types the parameter types in the order of the call's arguments, with VARIADIC expanded
+/// @param variadics how many arguments match the VARIADIC parameter; 0 if it is not expanded
+/// @param defaults how many arguments come from defaults
+/// @param order for a call with named arguments: the parameter index of each argument, then of each
+///   default
+/// @param pathPosition the index of the candidate's schema in the search path
 record OverloadCandidate(
         int oid,
         int[] types,

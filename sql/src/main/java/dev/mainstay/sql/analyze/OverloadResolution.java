@@ -17,7 +17,7 @@ final class OverloadResolution {
     private final AnalysisState analysis;
     private final TypeCatalog types;
 
-    /// The arguments' types, domains as what they are made of.
+    /// The argument types, with domains replaced by their base types.
     private final int[] inputs;
 
     private final int count;
@@ -36,7 +36,7 @@ final class OverloadResolution {
         }
     }
 
-    /// Those to whose types the arguments can be converted implicitly.
+    /// Returns the candidates whose parameters accept the arguments by implicit casts.
     static List<OverloadCandidate> callable(
             AnalysisState analysis,
             int[] arguments,
@@ -52,7 +52,7 @@ final class OverloadResolution {
         return found;
     }
 
-    /// The best of several callable ones, or null if none is.
+    /// Returns the best of several callable candidates, or null if the call is ambiguous.
     static @Nullable OverloadCandidate best(
             AnalysisState analysis,
             int[] arguments,
@@ -115,7 +115,8 @@ final class OverloadResolution {
         return matches;
     }
 
-    /// Gives each unknown argument a category that the candidates agree on, or that of strings.
+    /// Keeps the candidates that take, for each unknown argument, the string category or else the
+    /// category that all candidates agree on.
     private List<OverloadCandidate> byCategory(List<OverloadCandidate> candidates) {
         var categories = new TypeCategory[count];
         Arrays.fill(categories, TypeCategory.NONE);
@@ -165,7 +166,8 @@ final class OverloadResolution {
         return !isConflict || categories[i] == TypeCategory.STRING;
     }
 
-    /// If all known arguments have one type, the unknown ones are taken to have it too.
+    /// Assumes that the unknown arguments have the type of the known ones, if those all have one
+    /// type.
     private @Nullable OverloadCandidate byKnownType(List<OverloadCandidate> candidates) {
         int known = Oids.UNKNOWN;
         for (int input : inputs) {

@@ -9,16 +9,16 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The statement's parameters. A type that nobody declared is what the first use of the parameter
-/// asks for; all other uses must agree.
+/// Infers the types of a statement's parameters. An undeclared parameter gets the type that its
+/// first use requires, and all other uses must agree. PostgreSQL: `parse_param.c`.
 final class ParameterTypes {
 
     private static final int MAX_NUMBER = 65_535;
 
-    /// By number − 1; null where the statement may have none.
+    /// The types of `$1`, `$2`, …; null if the statement may have no parameters.
     private final @Nullable List<Integer> types;
 
-    /// References whose type nothing has asked for yet.
+    /// The references that have not been coerced to a type yet.
     private final IdentityHashMap<Expr.Param, Boolean> undecided = new IdentityHashMap<>();
 
     private @Nullable TypeCatalog catalog;
@@ -74,7 +74,8 @@ final class ParameterTypes {
         return reference;
     }
 
-    /// The parameter as what is asked for here.
+    /// Gives an untyped parameter the type `target`. Throws 42P08 if another use has chosen another
+    /// type.
     Expr coerce(Expr.Param reference, int target, int location) {
         if (types == null) {
             return reference;
@@ -95,7 +96,8 @@ final class ParameterTypes {
         return new Expr.Param(reference.number(), false, target, -1, place);
     }
 
-    /// The types found, after the whole statement has been seen.
+    /// Returns the inferred types after the whole statement is analyzed. Throws if any is still
+    /// unknown.
     List<Integer> settled() {
         if (types == null) {
             return List.of();

@@ -7,8 +7,9 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the polymorphic parameters of one call stand for. There are two families: `anyelement` and
-/// its like must agree exactly, `anycompatible` and its like on a common type.
+/// Resolves the polymorphic parameters of one call. There are two families: all arguments of the
+/// `anyelement` family must agree exactly, and those of the `anycompatible` family need a common
+/// type.
 final class Polymorphism {
 
     private final AnalysisState analysis;
@@ -32,12 +33,12 @@ final class Polymorphism {
         this.types = analysis.types;
     }
 
-    /// Whether the actual types fit the declared ones, where these are polymorphic.
+    /// Returns true if the actual types are consistent with the polymorphic declared types.
     static boolean isConsistent(AnalysisState analysis, int[] actual, int[] declared, int count) {
         return new Polymorphism(analysis).bind(actual, declared, count);
     }
 
-    /// Replaces polymorphic types in `declared` by what they stand for; answers the result's type.
+    /// Replaces the polymorphic types in `declared` by concrete types, and returns the result type.
     static int resolve(
             AnalysisState analysis, int[] actual, int[] declared, int count, int result) {
         boolean isGeneric = false;
@@ -144,10 +145,12 @@ final class Polymorphism {
         return found != 0;
     }
 
-    /// Settles the first family: each member says something about the element.
+    /// Derives the element type of the `anyelement` family. Returns false if the arguments
+    /// disagree.
     private boolean bindElement() {
         if (array == Oids.ANYARRAY) {
-            // A column of pg_statistic, whose elements nobody knows.
+            // A column of pg_statistic has the type anyarray itself, so its element type is
+            // unknown.
             return element == 0;
         }
         if (array != 0 && !isElement(types.element(array))) {
@@ -209,7 +212,7 @@ final class Polymorphism {
                             : known(RangeTypes.multirangeOf(range), " anymultirange");
             case Oids.ANYCOMPATIBLE, Oids.ANYCOMPATIBLENONARRAY -> commonOrText();
             case Oids.ANYCOMPATIBLEARRAY -> {
-                // Any array will do as long as its elements are of the common type already.
+                // Keep the argument's own array type if its elements already have the common type.
                 boolean fits =
                         actual != 0
                                 && actual != Oids.UNKNOWN

@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// CALL: a query of the single row that the procedure's OUT parameters make, or of a row without
-/// columns.
+/// Analyzes CALL as a query that returns one row: the procedure's OUT parameters, or no columns.
 final class ProcedureCallAnalyzer {
 
     private ProcedureCallAnalyzer() {}
@@ -56,7 +55,7 @@ final class ProcedureCallAnalyzer {
         return argument instanceof Expression.NamedArgExpr named ? named.arg() : argument;
     }
 
-    /// The procedure that takes these arguments, if some of them only stand for OUT parameters.
+    /// Returns a procedure with OUT parameters that matches the call's arguments, or null.
     private static @Nullable Routine withOutputs(QueryScope scope, FuncCall call) {
         var catalog = scope.analysis.catalog;
         var name = call.funcname();
@@ -79,7 +78,7 @@ final class ProcedureCallAnalyzer {
         return null;
     }
 
-    /// Whether each argument has a parameter, and each parameter an argument or a default.
+    /// Returns true if each argument has a parameter, and each parameter an argument or a default.
     private static boolean takes(Routine procedure, List<Expression> arguments) {
         var isGiven = new boolean[procedure.parameters().size()];
         for (int i = 0; i < arguments.size(); i++) {
@@ -93,7 +92,7 @@ final class ProcedureCallAnalyzer {
                 .allMatch(i -> isGiven[i] || procedure.parameters().get(i).defaultText() != null);
     }
 
-    /// The index of the parameter that an argument is for, or -1.
+    /// Returns the index of the parameter that an argument is for, or -1.
     private static int placeOf(Routine procedure, List<Expression> arguments, int index) {
         var parameters = procedure.parameters();
         if (arguments.get(index) instanceof Expression.NamedArgExpr named) {
@@ -113,7 +112,7 @@ final class ProcedureCallAnalyzer {
             if (parameter.isInput()) {
                 arguments.add(argument);
             } else if (valueOf(argument) instanceof Expression.ParamRef unread) {
-                // The client binds it all the same, so it needs a type.
+                // The value is unused, but the client binds it, so it needs a type.
                 scope.analysis.coercions.toTarget(
                         ExpressionAnalyzer.analyze(scope, unread),
                         parameter.type(),

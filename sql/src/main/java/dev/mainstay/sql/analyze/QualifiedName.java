@@ -6,8 +6,8 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The name of a type, function, operator or relation: with a schema or without. The database in
-/// front, if any, must be the present one.
+/// The name of a type, function, operator or relation, with an optional schema. A database name in
+/// front must be that of the current database.
 record QualifiedName(@Nullable String schema, String name) {
 
     static final String DATABASE = "postgres";

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Whether subqueries say the same, wherever they were written: `GROUP BY (SELECT …)` is what the
-/// same text in the select list means.
+/// Compares subqueries regardless of where they were written, so that `GROUP BY (SELECT …)` matches
+/// the same subquery in the select list.
 final class QueryEquality {
 
     private QueryEquality() {}
 
-    /// The expression with the subqueries of `like` where its own say the same.
+    /// Returns `expression` with each subquery replaced by an equal subquery of `like`, so that
+    /// `equals` can match the two.
     static Expr adopted(Expr expression, Expr like) {
         var known = new ArrayList<Query>();
         collect(like, known);

@@ -14,49 +14,51 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One query level while it is analyzed: what names mean here, and what has been found so far.
+/// The state of one query level during analysis: the names in scope, and the [Query] being built.
+/// PostgreSQL: `ParseState`.
 final class QueryScope {
 
     final AnalysisState analysis;
     final @Nullable QueryScope parent;
     final Query query = new Query();
 
-    /// What names can refer to.
+    /// The items that names can currently refer to.
     List<NamespaceItem> namespace = new ArrayList<>();
 
-    /// The items of all entries of the range table, visible or not, in their order.
+    /// The item of each range table entry, visible or not, in order.
     final List<NamespaceItem> items = new ArrayList<>();
 
-    /// How many columns `*` shows of an entry, where that is not all.
+    /// How many columns `*` expands to, for the entries where it omits some.
     final Map<Integer, Integer> starWidths = new HashMap<>();
 
     /// Common table expressions that can be referred to, by name.
     final Map<String, CteItem> ctes = new LinkedHashMap<>();
 
-    /// [LocationStripper#hash] of the targets that clauses were compared with.
+    /// Caches [LocationStripper#hash] of the target expressions.
     final IdentityHashMap<Expr, Integer> targetHashes = new IdentityHashMap<>();
 
-    /// Those of the same WITH that come later, for the hint of an error.
+    /// The items of the current WITH that are not visible yet, for the hint of an error.
     List<CommonTableExpr> laterCtes = List.of();
 
     ExpressionKind kind = ExpressionKind.OTHER;
 
-    /// Whether the item of FROM that is analyzed may look at those before it.
+    /// Whether the FROM item being analyzed may refer to earlier items.
     boolean isLateral;
 
     /// What VALUE stands for in a domain's check.
     @Nullable Expr domainValue;
 
-    /// Whether string literals in the result become text; INSERT and UNION know better.
+    /// Whether untyped literals in the result become text. Under INSERT and UNION they stay
+    /// untyped, since the enclosing statement chooses their types.
     boolean resolvesUnknowns = true;
 
-    /// The WITH item whose query this is, if it may refer to itself.
+    /// The WITH RECURSIVE item whose query this is, or null.
     @Nullable CteItem recursion;
 
-    /// Where inside of a recursive item this is, if it must not refer to itself here.
+    /// The enclosing construct that forbids a recursive reference here, as errors name it; or null.
     @Nullable String recursionBar;
 
-    /// Windows as written, by their place in [Query#windows].
+    /// The window definitions as written, in WINDOW and after OVER.
     final List<WindowDef> windows = new ArrayList<>();
 
     /// The table that INSERT, UPDATE or DELETE writes.
@@ -69,7 +71,7 @@ final class QueryScope {
         this.parent = parent;
     }
 
-    /// The query so many levels outwards.
+    /// Returns the scope that is `levels` levels further out.
     QueryScope up(int levels) {
         QueryScope found = this;
         for (int i = 0; i < levels; i++) {
@@ -81,12 +83,12 @@ final class QueryScope {
         return found;
     }
 
-    /// The scope of a subquery.
+    /// Returns a new scope for a subquery.
     QueryScope child() {
         return new QueryScope(analysis, this);
     }
 
-    /// Puts an entry into the range table, all of whose columns its alias names.
+    /// Adds an entry to the range table, and returns an item that shows all its columns.
     ///
     /// @param relation see [NamespaceItem]
     NamespaceItem add(RangeEntry entry, int relation) {
@@ -101,7 +103,7 @@ final class QueryScope {
         return add(entry, relation, columns);
     }
 
-    /// As [#add], where columns stand for those of other entries.
+    /// Adds an entry whose item refers to the given columns, which may belong to other entries.
     NamespaceItem add(RangeEntry entry, int relation, List<NamespaceItem.Column> columns) {
         query.range.add(entry);
         var item =

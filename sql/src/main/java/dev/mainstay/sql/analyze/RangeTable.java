@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes entries of the range table.
+/// Creates range table entries for tables, views, subqueries and WITH items.
 final class RangeTable {
 
     private RangeTable() {}
 
-    /// A table or a view by its name in FROM.
+    /// Adds the table or view that a name in FROM refers to.
     static NamespaceItem table(QueryScope scope, RangeVar name) {
         var relation = relation(scope, name);
         if (relation.definition() != null && relation.kind() == RelationKind.VIEW) {
@@ -128,7 +128,7 @@ final class RangeTable {
         return item;
     }
 
-    /// Puts the alias's column names over the present ones; dropped columns have none.
+    /// Replaces column names by the alias's column names, skipping dropped columns.
     static void rename(String what, String table, List<String> names, @Nullable Alias alias) {
         if (alias == null || alias.colnames().isEmpty()) {
             return;

@@ -4,7 +4,8 @@ import dev.mainstay.sql.seed.Seed;
 import java.util.HashMap;
 import java.util.Map;
 
-/// How range types, their elements and their multiranges belong together; 0 for what is none.
+/// Maps between range types, their element types and their multirange types. Lookups return 0 for
+/// other types.
 final class RangeTypes {
 
     private static final Map<Integer, Integer> ELEMENTS = new HashMap<>();

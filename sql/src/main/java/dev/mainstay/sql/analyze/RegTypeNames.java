@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// The names that one view of the catalog gives to oids, and the other way round: for the reg*
-/// types. Unqualified names are looked up in the view's search path.
+/// Converts between oids and names for the reg* types, in one view of the catalog. Unqualified
+/// names are looked up in the search path.
 public final class RegTypeNames implements ObjectNames {
 
     private static final int PG_CATALOG = 11;
@@ -28,7 +28,7 @@ public final class RegTypeNames implements ObjectNames {
         this(catalog, catalog.searchPath(), ObjectNames.NONE);
     }
 
-    /// @param session checks domains
+    /// @param session the delegate for domain checks
     RegTypeNames(CatalogView catalog, List<Integer> searchPath, ObjectNames session) {
         this.catalog = catalog;
         this.searchPath = searchPath;
@@ -80,7 +80,7 @@ public final class RegTypeNames implements ObjectNames {
         return table == null || index == null ? null : qualified(table.namespace(), index.name());
     }
 
-    /// With the schema, unless the name alone finds the same relation.
+    /// Returns the name, with its schema unless the search path finds the same relation.
     private String qualified(int namespace, String name) {
         for (int path : searchPath) {
             if (path == namespace) {

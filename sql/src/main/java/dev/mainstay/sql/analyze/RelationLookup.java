@@ -26,11 +26,13 @@ final class RelationLookup {
                 return relation;
             }
         }
-        // The keys of the etcd API need no schema as long as nothing else has their name.
+        // ha.kv, which shows the etcd keys, is found unqualified unless another relation has the
+        // name.
         return name.equals("kv") ? catalog.relation(BuiltInObjects.HA, name) : null;
     }
 
-    /// The view of `pg_stat_statements` is found in the schema of its extension too.
+    /// Finds a relation in one schema. `ha.pg_stat_statements` is also found in its extension's
+    /// schema.
     private static @Nullable Relation in(CatalogView catalog, int namespace, String name) {
         var relation = catalog.relation(namespace, name);
         if (relation != null || !name.equals("pg_stat_statements")) {
@@ -42,7 +44,7 @@ final class RelationLookup {
                 : null;
     }
 
-    /// 42P01 if there is none.
+    /// Returns the relation. Throws 42P01 if there is none.
     static Relation get(AnalysisState analysis, RangeVar name) {
         int location = name.location() + 1;
         var catalogName = name.catalogname();

@@ -10,18 +10,18 @@ import dev.mainstay.sql.query.ExprTree;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The name that a result column gets where none is written.
+/// Chooses the name of a result column that has no alias. PostgreSQL: `FigureColname`.
 final class ResultColumnNames {
 
     private static final String NONE = "?column?";
 
-    /// @param isWeak a better one may stand further out
+    /// @param isWeak whether an enclosing cast or CASE overrides the name
     private record Name(String text, boolean isWeak) {}
 
     private ResultColumnNames() {}
 
-    /// @param analyzed the same expression after analysis, which knows what subqueries call their
-    ///   column
+    /// @param analyzed the same expression after analysis, which has the column names of its
+    ///   subqueries
     static String of(Expression expression, @Nullable Expr analyzed) {
         var name = find(expression, analyzed);
         return name == null ? NONE : name.text();

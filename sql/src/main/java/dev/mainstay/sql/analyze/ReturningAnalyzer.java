@@ -7,7 +7,7 @@ import dev.mainstay.sql.query.Query.Target;
 import java.util.ArrayList;
 import java.util.List;
 
-/// RETURNING.
+/// Analyzes RETURNING.
 final class ReturningAnalyzer {
 
     private ReturningAnalyzer() {}

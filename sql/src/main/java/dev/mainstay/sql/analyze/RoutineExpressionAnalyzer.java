@@ -7,7 +7,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Expressions in the code of functions.
+/// Analyzes expressions in the bodies of routines.
 final class RoutineExpressionAnalyzer {
 
     private RoutineExpressionAnalyzer() {}

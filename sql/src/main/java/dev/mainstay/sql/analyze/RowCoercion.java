@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// ROW(…), or the row of a subquery, join or function, as a value of a named composite type, field
-/// by field.
+/// Casts a `record` to a composite type, field by field. The record is a ROW(…), or the whole row
+/// of a subquery, join or function.
 final class RowCoercion {
 
     private RowCoercion() {}
@@ -65,7 +65,7 @@ final class RowCoercion {
                 : new Expr.CoerceToDomain(result, target, -1, manner.form(), manner.location());
     }
 
-    /// Null for a record whose fields are known only when it has a value.
+    /// Returns the fields of a record, or null if they are known only at run time.
     private static @Nullable List<Expr> fields(AnalysisState analysis, Expr row) {
         if (row instanceof Expr.Row written) {
             return written.fields();

@@ -10,7 +10,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `(a, b) < (c, d)`: column by column, with an operator for each.
+/// Analyzes row comparisons such as `(a, b) < (c, d)`, with one operator for each column.
 final class RowComparisonAnalyzer {
 
     private RowComparisonAnalyzer() {}

@@ -10,23 +10,24 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Which fields the row has that an expression gives; also for `record`, as far as the query tells.
+/// Finds the fields of a row-valued expression. For the type `record`, it traces the value back
+/// through the query.
 final class RowFieldLookup {
 
     /// A field; a dropped column has the empty name.
     record Field(String name, int type, int typmod) {}
 
-    /// A query with those around it.
+    /// A query with its enclosing queries.
     private record Level(Query query, @Nullable Level parent) {}
 
     private RowFieldLookup() {}
 
-    /// The field of this name, or null.
+    /// Returns the selection of the field with this name, or null.
     static @Nullable Expr field(QueryScope scope, Expr row, String name, int location) {
         if (row instanceof Expr.Var variable && variable.attribute() == 0) {
             var item = item(scope, variable);
             if (item != null) {
-                // A column of a range entry needs no detour over its row.
+                // A field of a whole-row reference is a plain column.
                 return ColumnLookup.columnOf(scope, item, variable.levelsUp(), name, location);
             }
         }
@@ -53,7 +54,7 @@ final class RowFieldLookup {
         return variable.entry() <= at.items.size() ? at.items.get(variable.entry() - 1) : null;
     }
 
-    /// The fields, or null if nobody can know them.
+    /// Returns the fields of a row, or null if they are unknown.
     static @Nullable List<Field> of(QueryScope scope, Expr row) {
         if (row.type() != Oids.UNKNOWN && scope.analysis.types.isComposite(row.type())) {
             return ofType(scope.analysis, row.type());
@@ -100,7 +101,7 @@ final class RowFieldLookup {
         };
     }
 
-    /// A variable of type `record`.
+    /// Returns the current fields of a PL/pgSQL variable of type `record`, or null.
     private static @Nullable List<Field> ofParameter(AnalysisState analysis, Expr.Param parameter) {
         var variables = analysis.context.variables();
         var row = variables == null ? null : variables.fields(parameter.number());
@@ -114,7 +115,7 @@ final class RowFieldLookup {
         return fields;
     }
 
-    /// The columns of a function with OUT parameters, or null.
+    /// Returns the columns of a function with OUT parameters, or null.
     static @Nullable List<Field> outputs(AnalysisState analysis, Expr.FunctionCall call) {
         var procedure = ProcedureCatalog.get(analysis.catalog, call.function());
         var fields = outputs(procedure);
@@ -154,7 +155,7 @@ final class RowFieldLookup {
         return fields.isEmpty() ? null : fields;
     }
 
-    /// Follows a column of type `record` to where its rows are made.
+    /// Traces a column of type `record` back to the expression that builds it.
     private static @Nullable List<Field> ofVariable(
             AnalysisState analysis, @Nullable Level from, Expr.Var variable) {
         var level = from;

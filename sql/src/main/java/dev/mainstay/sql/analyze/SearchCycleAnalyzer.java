@@ -12,12 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SEARCH and CYCLE of a recursive WITH item: the columns that they add to it, and whether they
-/// may.
+/// The analyzed SEARCH and CYCLE clauses of a recursive WITH item: checks them, and lists the
+/// columns that they add.
 ///
-/// @param search sorts the rows as the search would meet them
-/// @param cycle marks rows that were met before; its two values are of one type, `mark` and
-///   `noMark`, else NULLs
+/// @param mark,noMark the values of the cycle mark column, coerced to one type; NULL without CYCLE
 record SearchCycleAnalyzer(
         CommonTableExpr written,
         @Nullable CteSearchClause search,
@@ -27,7 +25,7 @@ record SearchCycleAnalyzer(
 
     private static final Expr NONE = new Expr.Const(Oids.UNKNOWN, -1, null, 0);
 
-    /// What the item asks for, or null if it has neither clause.
+    /// Analyzes the item's clauses. Returns null if it has neither.
     static @Nullable SearchCycleAnalyzer of(QueryScope scope, CommonTableExpr written) {
         var search = written.searchClause();
         var cycle = written.cycleClause();
@@ -46,7 +44,7 @@ record SearchCycleAnalyzer(
         return new SearchCycleAnalyzer(written, search, cycle, coerced.getFirst(), coerced.get(1));
     }
 
-    /// The columns behind the item's own.
+    /// Returns the columns that the clauses append to the item.
     List<Field> added() {
         var added = new ArrayList<Field>();
         if (search != null) {
@@ -60,7 +58,7 @@ record SearchCycleAnalyzer(
         return added;
     }
 
-    /// @param columns the item's own
+    /// @param columns the item's own columns, without the added ones
     void check(List<String> columns, boolean isRecursive) {
         if (!isRecursive) {
             throw syntaxError("WITH query is not recursive", written.location());

@@ -14,8 +14,9 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Carries out SEARCH and CYCLE: around each side of the recursive UNION goes a query that computes
-/// the added columns, from nothing on the first side, from the row before on the second.
+/// Rewrites SEARCH and CYCLE, like PostgreSQL's `rewriteSearchCycle.c`. Each operand of the
+/// recursive UNION is wrapped in a query that computes the added columns: initial values for the
+/// non-recursive term, and values derived from the previous row for the recursive term.
 final class SearchCycleRewrite {
 
     private static final int ARRAY_CAT = 383;
@@ -107,7 +108,7 @@ final class SearchCycleRewrite {
         int column = width;
         var added = new ArrayList<Expr>();
         for (var field : traversal.added()) {
-            // The step also hands on what the row before had.
+            // The recursive term also outputs the added columns of the previous row.
             column++;
             var before = new Expr.Var(self, column, field.type(), -1, 0, 0);
             query.targets.add(column - 1, new Target(before, field.name(), 0, false, 0, 0, 0));
@@ -164,7 +165,7 @@ final class SearchCycleRewrite {
                         .formatted(item.name()));
     }
 
-    /// `SELECT own columns, added FROM (query)`.
+    /// Builds `SELECT own columns, added FROM (query)`.
     private RangeEntry.Subquery around(
             RangeEntry.Subquery entry, Query query, List<Expr> added, String alias) {
         LevelShift.raise(query, 1);
@@ -205,7 +206,7 @@ final class SearchCycleRewrite {
         return new RangeEntry.Subquery(query, 0, false, alias, names, types, typmods);
     }
 
-    /// A row of the named columns, behind `first` if there is one.
+    /// Builds a row of the named columns, preceded by `first` unless that is null.
     private Expr row(List<String> columns, @org.jspecify.annotations.Nullable Expr first) {
         var fields = new ArrayList<Expr>();
         var names = new ArrayList<String>();
@@ -232,7 +233,7 @@ final class SearchCycleRewrite {
         return new Expr.FunctionCall(function, type, -1, Expr.Form.CALL, arguments, 0);
     }
 
-    /// The path of the row before with the new row at its end.
+    /// Appends the current row to the previous row's path.
     private Expr longer(int column, List<String> columns) {
         var before = new Expr.Var(1, column, Oids._RECORD, -1, 0, 0);
         return call(ARRAY_CAT, Oids._RECORD, List.of(before, path(columns)));

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// SELECT and VALUES.
+/// Analyzes SELECT and VALUES. PostgreSQL: `transformSelectStmt`.
 final class SelectAnalyzer {
 
     private SelectAnalyzer() {}

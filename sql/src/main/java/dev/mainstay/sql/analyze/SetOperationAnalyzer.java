@@ -19,11 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// UNION, INTERSECT and EXCEPT: each side a subquery, whose columns are brought to common types.
+/// Analyzes UNION, INTERSECT and EXCEPT. Each leaf becomes a subquery whose columns are coerced to
+/// the common types.
 final class SetOperationAnalyzer {
 
-    /// A part of the tree with the columns that it gives. For a leaf these are the subquery's own
-    /// expressions, for errors to point at and literals to be typed.
+    /// A subtree with its result columns. For a leaf these are the subquery's own expressions, so
+    /// that errors can point at them and literals can still be typed.
     private record Part(SetOperation operation, SelectStmt written, List<Expr> columns) {}
 
     private final QueryScope scope;
@@ -49,7 +50,7 @@ final class SetOperationAnalyzer {
             var variable = ColumnLookup.variable(columns.getLast(), 0, place(scope, leftmost, i));
             query.targets.add(new Target(variable, names.get(i), 0, false, 0, 0, 0));
         }
-        // Results can be named in expressions too, if only to say that this does not work.
+        // Make the result columns visible, so that an expression in ORDER BY gets the right error.
         scope.namespace.add(
                 new NamespaceItem(
                         "",
@@ -81,7 +82,7 @@ final class SetOperationAnalyzer {
         return query;
     }
 
-    /// Where the leftmost query writes this column.
+    /// Returns the position of a column in the text of the leftmost query.
     private static int place(QueryScope scope, int leftmost, int column) {
         return scope.entry(leftmost) instanceof RangeEntry.Subquery subquery
                 ? ExprLocations.of(subquery.query().targets.get(column).expression())
@@ -141,7 +142,7 @@ final class SetOperationAnalyzer {
         return new Part(new SetOperation.Leaf(place), select, columns);
     }
 
-    /// Where a recursive item must not refer to itself, as errors say it.
+    /// The enclosing operator that forbids a recursive reference, as errors name it; or null.
     private @Nullable String recursionBar;
 
     private int add(Query query) {
@@ -219,7 +220,7 @@ final class SetOperationAnalyzer {
             // Later errors point at the side that decided the type.
             var best = a.type() == type || b.type() != type ? a : b;
             columns.add(new Expr.Var(0, i + 1, type, typmod, 0, ExprLocations.of(best)));
-            // UNION ALL is the only one that compares no rows.
+            // Only UNION ALL compares no rows.
             if (!select.all() || select.op() != PreparableStmt.SetOperation.UNION) {
                 groups.add(
                         SortClauseAnalyzer.clause(
@@ -239,7 +240,7 @@ final class SetOperationAnalyzer {
                 columns);
     }
 
-    /// The same rows with columns of these types, so that who runs it need not convert.
+    /// Coerces the subtree's columns to `types`, so that the executor need not convert them.
     private SetOperation converted(Part part, List<Integer> types) {
         boolean isSame = true;
         for (int i = 0; i < types.size(); i++) {
@@ -254,7 +255,7 @@ final class SetOperationAnalyzer {
                 yield leaf;
             }
             case SetOperation.Node _ -> {
-                // What was compared before must stay compared as it was: a query of its own.
+                // The inner operation must compare rows in its own types, so it becomes a subquery.
                 var own = leaf(part.written());
                 convertLeaf(((SetOperation.Leaf) own.operation()).entry(), types);
                 yield own.operation();
@@ -292,7 +293,8 @@ final class SetOperationAnalyzer {
                                 target.expression(), type, -1, CoercionMode.IMPLICIT)));
     }
 
-    /// `SELECT * FROM (query)`: converting its columns in place could change what it means.
+    /// Builds `SELECT * FROM (query)`. Coercing the columns in place could change the query's
+    /// meaning.
     private Query around(Query query) {
         var outer = new QueryScope(scope.analysis, scope);
         LevelShift.raise(query, 1);

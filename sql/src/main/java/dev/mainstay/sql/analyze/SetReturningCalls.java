@@ -14,7 +14,8 @@ final class SetReturningCalls {
         return place(expression) >= 0;
     }
 
-    /// Where the first such call is, 0 if that is not known; -1 if there is none.
+    /// Returns the position of the first such call, 0 if its position is unknown, or -1 if there is
+    /// none.
     static int place(Expr expression) {
         int[] place = {-1};
         ExprTree.contains(
@@ -29,7 +30,8 @@ final class SetReturningCalls {
         return place[0];
     }
 
-    /// Whether one may stand here, in the place that `scope` is at.
+    /// Checks that the current clause allows a set-returning call, and marks the query as having
+    /// one.
     static void check(QueryScope scope, int location) {
         if (!scope.kind.allowsSets()) {
             throw new SqlException(

@@ -15,13 +15,13 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// ORDER BY, DISTINCT, and what they share with GROUP BY: finding the result column that is meant,
-/// or adding a hidden one.
+/// Analyzes ORDER BY and DISTINCT. For them and for GROUP BY, it finds the target that an item
+/// refers to, or adds a junk target. PostgreSQL: `findTargetlistEntrySQL92`.
 final class SortClauseAnalyzer {
 
     private SortClauseAnalyzer() {}
 
-    /// @param isExpression items are only expressions, never names or numbers of result columns
+    /// @param isExpression true if items are never names or numbers of result columns
     static List<GroupClause> orderBy(
             QueryScope scope, List<SortBy> items, ExpressionKind kind, boolean isExpression) {
         var clauses = new ArrayList<GroupClause>(items.size());
@@ -49,13 +49,14 @@ final class SortClauseAnalyzer {
         return clauses;
     }
 
-    /// Either way, a second sort by the same values changes nothing.
+    /// Returns true if both sort by the same order or its reverse, so that the second key is
+    /// redundant.
     private static boolean isSameOrReverse(GroupClause clause, SortItemAnalyzer sorting) {
         return clause.operator() == sorting.operator()
                 || clause.operator() == BuiltInOperators.get(sorting.operator()).commutator();
     }
 
-    /// The target's expression; a string literal becomes text.
+    /// Returns the target's expression, after coercing an untyped literal to text.
     private static Expr known(QueryScope scope, int index) {
         var target = scope.query.targets.get(index);
         if (target.expression().type() == Oids.UNKNOWN) {
@@ -65,7 +66,7 @@ final class SortClauseAnalyzer {
         return target.expression();
     }
 
-    /// The place in the target list of what a name, a number or an expression means.
+    /// Returns the index of the target that a name, a number or an expression refers to.
     static int find(QueryScope scope, Expression item, ExpressionKind kind) {
         if (item instanceof Expression.ColumnRef(var names, boolean isStar, int location)
                 && !isStar
@@ -87,7 +88,7 @@ final class SortClauseAnalyzer {
     }
 
     private static int findName(QueryScope scope, String name, int location, ExpressionKind kind) {
-        // For GROUP BY a column of FROM comes first.
+        // In GROUP BY, an input column takes precedence over a result column.
         if (kind == ExpressionKind.GROUP_BY
                 && ColumnLookup.column(scope, name, true, location) != null) {
             return -1;
@@ -126,7 +127,7 @@ final class SortClauseAnalyzer {
                 .at(location);
     }
 
-    /// What is grouped by must not itself be computed from groups.
+    /// Rejects a GROUP BY item that contains an aggregate or a window function.
     private static int checked(QueryScope scope, int index, ExpressionKind kind) {
         if (kind == ExpressionKind.GROUP_BY) {
             ExprTree.contains(
@@ -166,7 +167,7 @@ final class SortClauseAnalyzer {
         return targets.size() - 1;
     }
 
-    /// Adds a target with its type's own order, unless it is there.
+    /// Adds a target to `clauses` with its type's default order, unless it is there.
     static void addGroup(QueryScope scope, List<GroupClause> clauses, int index, int location) {
         var key = known(scope, index);
         int group = TargetListAnalyzer.group(scope.query, index);
@@ -180,7 +181,7 @@ final class SortClauseAnalyzer {
         return new GroupClause(group, order.equal(), order.less(), false, false);
     }
 
-    /// SELECT DISTINCT: first what is sorted by, then all other columns.
+    /// Returns the clauses of SELECT DISTINCT: the ORDER BY keys, then all other result columns.
     static List<GroupClause> distinct(QueryScope scope) {
         var query = scope.query;
         var clauses = new ArrayList<GroupClause>();
@@ -216,7 +217,7 @@ final class SortClauseAnalyzer {
         throw new AssertionError(group);
     }
 
-    /// DISTINCT ON: ORDER BY must begin with the same expressions, in whatever order.
+    /// Analyzes DISTINCT ON. ORDER BY must begin with the same expressions, in any order.
     static List<GroupClause> distinctOn(QueryScope scope, List<Expression> items) {
         var groups = new ArrayList<Integer>();
         var places = new ArrayList<Integer>();

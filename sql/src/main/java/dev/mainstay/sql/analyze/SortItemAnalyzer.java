@@ -7,7 +7,7 @@ import dev.mainstay.sql.function.DefaultOrders;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Oids;
 
-/// How one item of an ORDER BY sorts: by which operators, and where nulls go.
+/// The sort order of one ORDER BY item: its operators, its direction, and where nulls go.
 record SortItemAnalyzer(int operator, int equality, boolean isDescending, boolean areNullsFirst) {
 
     static SortItemAnalyzer of(AnalysisState analysis, SortBy item, Expr key) {
@@ -24,7 +24,7 @@ record SortItemAnalyzer(int operator, int equality, boolean isDescending, boolea
                 areNullsFirst(item, isDescending));
     }
 
-    /// Nulls count as larger than all else.
+    /// By default, nulls sort as larger than all values.
     private static boolean areNullsFirst(SortBy item, boolean isDescending) {
         return switch (item.sortbyNulls()) {
             case DEFAULT -> isDescending;
@@ -48,8 +48,8 @@ record SortItemAnalyzer(int operator, int equality, boolean isDescending, boolea
                                     + " families.")
                     .at(location);
         }
-        // Rows are sorted by their type's own order. The pattern operators agree with it, since
-        // text sorts by code points; *< follows PostgreSQL's bytes on disk.
+        // The executor sorts by the type's default order. The pattern operators agree with that
+        // order, since text sorts by code points, but *< depends on PostgreSQL's bytes on disk.
         if (operator.left() == Oids.RECORD && !order.equals(DefaultOrders.of(Oids.RECORD))) {
             throw SqlException.unsupported("sorting rows by their binary image").at(location);
         }

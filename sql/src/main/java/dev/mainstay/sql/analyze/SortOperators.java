@@ -9,17 +9,18 @@ import dev.mainstay.sql.kind.CastContext;
 import dev.mainstay.sql.kind.CastMethod;
 import dev.mainstay.sql.type.Oids;
 
-/// The operators by which ORDER BY, GROUP BY and DISTINCT compare values of a type.
+/// Finds the operators with which ORDER BY, GROUP BY and DISTINCT compare values of a type.
 final class SortOperators {
 
     private static final Order NONE = new Order(0, 0, 0);
 
-    /// Types that are compared as another one of the same values.
+    /// A type without operators borrows those of one of these types, if it is binary-coercible to
+    /// it.
     private static final int[] COMPARED_AS = {Oids.TEXT, Oids.INET, Oids.OID};
 
     private SortOperators() {}
 
-    /// 0 for each operator that the type lacks.
+    /// Returns the type's operators, with 0 for each that it lacks.
     static Order of(AnalysisState analysis, int type) {
         var types = analysis.types;
         int base = types.base(type);
@@ -87,7 +88,7 @@ final class SortOperators {
         return order;
     }
 
-    /// For GREATEST and LEAST.
+    /// Checks that GREATEST and LEAST can compare the type.
     static void checkOrdered(AnalysisState analysis, int type) {
         if (of(analysis, type).less() == 0) {
             throw new SqlException(

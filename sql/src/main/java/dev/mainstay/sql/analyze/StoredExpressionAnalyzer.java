@@ -13,8 +13,8 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Expressions that the catalog keeps as SQL: defaults, checks, what indexes and generated columns
-/// compute.
+/// Analyzes the expressions that the catalog stores as SQL: defaults, checks, index expressions,
+/// generated columns and trigger conditions.
 final class StoredExpressionAnalyzer {
 
     private static final long CACHED_BYTES_MAX = 2 << 20;
@@ -25,7 +25,7 @@ final class StoredExpressionAnalyzer {
 
     private StoredExpressionAnalyzer() {}
 
-    /// The default of a function's parameter, from 0.
+    /// Analyzes the default of a function's parameter, whose index counts from 0.
     static Expr defaultOf(AnalysisState analysis, Procedure procedure, int parameter) {
         int first = procedure.argumentTypes().size() - procedure.defaults().size();
         var text = procedure.defaults().get(parameter - first);
@@ -37,7 +37,7 @@ final class StoredExpressionAnalyzer {
         var value =
                 ExpressionAnalyzer.analyze(new QueryScope(analysis.ofStoredText(), null), parsed);
         int type = procedure.argumentTypes().get(parameter);
-        // What PostgreSQL's own functions say fits.
+        // The defaults of built-in functions need no coercion.
         boolean isOwn = Integer.compareUnsigned(procedure.oid(), CatalogKeys.FIRST_OID) < 0;
         var fitted =
                 isOwn || value.type() == type || value.type() == Oids.UNKNOWN
@@ -46,8 +46,10 @@ final class StoredExpressionAnalyzer {
         return CanonicalExpressions.strip(fitted == null ? value : fitted);
     }
 
-    /// @param relation whose columns it may use, as entry 1
-    /// @param type to which the value is fitted as in an assignment, or 0
+    /// Analyzes stored SQL into canonical form.
+    ///
+    /// @param relation the table whose columns the expression may use, as range table entry 1
+    /// @param type the type to coerce the value to, as in an assignment, or 0
     static Expr expression(
             AnalysisState analysis,
             @Nullable Relation relation,
@@ -67,7 +69,7 @@ final class StoredExpressionAnalyzer {
                 scope, Parser.parseExpression(text), ExpressionKind.CHECK);
     }
 
-    /// The condition of a trigger: its table's columns as those of `old` (entry 1) and `new` (2).
+    /// Analyzes a trigger's WHEN condition. `old` is range table entry 1, and `new` is entry 2.
     static Expr triggerCondition(AnalysisState analysis, Relation relation, Expression written) {
         var scope = new QueryScope(analysis, null);
         for (var name : new String[] {"old", "new"}) {
@@ -78,7 +80,7 @@ final class StoredExpressionAnalyzer {
         return analysis.coercions.toBoolean(condition, "WHEN");
     }
 
-    /// An expression as written, its places kept.
+    /// Analyzes a parsed expression, and keeps its locations.
     static Expr expression(
             AnalysisState analysis,
             @Nullable Relation relation,

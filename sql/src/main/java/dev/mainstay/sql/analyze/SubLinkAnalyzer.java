@@ -11,7 +11,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Subqueries in expressions.
+/// Analyzes subqueries in expressions.
 final class SubLinkAnalyzer {
 
     private static final List<String> EQUAL = List.of("=");
@@ -97,7 +97,7 @@ final class SubLinkAnalyzer {
         return compare(scope, kind, test, name, query, location);
     }
 
-    /// `(a, b) operator (select …)`.
+    /// Analyzes `(a, b) operator (select …)`.
     static Expr compareRow(
             QueryScope scope,
             Expression row,
@@ -118,7 +118,7 @@ final class SubLinkAnalyzer {
         var left = ComparisonAnalyzer.fields(ExpressionAnalyzer.analyze(scope, test));
         var right = new ArrayList<Expr>();
         for (var column : columns(query)) {
-            // Negative numbers: the columns of the subquery's present row.
+            // Negative numbers stand for the columns of the subquery's current row.
             right.add(new Expr.Param(-right.size() - 1, true, column.type(), column.typmod(), 0));
         }
         if (left.size() != right.size()) {

@@ -15,13 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Lists of results: names, stars, and where plain columns come from.
+/// Analyzes select lists and RETURNING lists: names the columns, expands `*`, and records the
+/// origins of plain columns. PostgreSQL: `parse_target.c`.
 final class TargetListAnalyzer {
 
-    /// As many as PostgreSQL's rows have room for.
+    /// PostgreSQL's limit.
     private static final int MAX_TARGETS = 1664;
 
-    /// An expression with the name that it has by itself.
+    /// A column that `*` expands to.
     private record Named(Expr expression, String name) {}
 
     private TargetListAnalyzer() {}
@@ -54,7 +55,8 @@ final class TargetListAnalyzer {
         return targets;
     }
 
-    /// Hidden targets count too, so the limit also bounds ORDER BY, GROUP BY and windows.
+    /// Checks the length of a target list. Junk targets count, so the limit also bounds ORDER BY,
+    /// GROUP BY and windows.
     static void checkLength(List<Target> targets) {
         if (targets.size() > MAX_TARGETS) {
             throw new SqlException(
@@ -73,7 +75,7 @@ final class TargetListAnalyzer {
         return new Target(expression, name, 0, false, 0, 0, 0);
     }
 
-    /// String literals in a result are text.
+    /// Coerces untyped literals in the target list to text.
     static void resolveUnknowns(QueryScope scope, List<Target> targets) {
         for (int i = 0; i < targets.size(); i++) {
             var target = targets.get(i);
@@ -87,7 +89,7 @@ final class TargetListAnalyzer {
         return scope.analysis.coercions.toType(expression, Oids.TEXT, -1, CoercionMode.IMPLICIT);
     }
 
-    /// Expressions of a ROW or a line of VALUES, in which stars stand for several.
+    /// Analyzes the items of a ROW or of a row of VALUES, and expands `*`.
     static List<Expr> expand(QueryScope scope, List<Expression> written) {
         var expressions = new ArrayList<Expr>(written.size());
         for (var expression : written) {
@@ -101,7 +103,7 @@ final class TargetListAnalyzer {
         return expressions;
     }
 
-    /// What `*`, `t.*` or `(row).*` stands for; null for anything else.
+    /// Expands `*`, `t.*` or `(row).*`. Returns null for any other expression.
     private static @Nullable List<Named> star(QueryScope scope, Expression expression) {
         if (expression instanceof ColumnRef(var names, boolean isStar, int location) && isStar) {
             return names.isEmpty()
@@ -206,7 +208,7 @@ final class TargetListAnalyzer {
         return list;
     }
 
-    /// The number by which clauses refer to a target; it gets one if it has none.
+    /// Returns the number by which clauses refer to a target, and assigns one if it has none.
     static int group(Query query, int index) {
         var target = query.targets.get(index);
         if (target.group() > 0) {

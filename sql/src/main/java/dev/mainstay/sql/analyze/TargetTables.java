@@ -13,15 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The table that INSERT, UPDATE or DELETE writes.
+/// Resolves the table that INSERT, UPDATE, DELETE or MERGE writes, through updatable views if
+/// necessary.
 final class TargetTables {
 
     private static final int PG_CATALOG = 11;
 
-    /// @param relation where rows are written: for a view the table below it
-    /// @param entry its place in the range table
-    /// @param item what names can refer to
-    /// @param view through which it is written, or null
+    /// The target of a write.
+    ///
+    /// @param relation the table that gets the rows, or a view with an INSTEAD OF trigger
+    /// @param entry its index in the range table
+    /// @param item the names by which the statement refers to it
+    /// @param view the updatable view that the statement names, or null
     record Written(Relation relation, int entry, NamespaceItem item, @Nullable View view) {
 
         Relation.Column column(int attribute) {
@@ -29,8 +32,10 @@ final class TargetTables {
         }
     }
 
-    /// @param columns what each column of the view is, over those of the table
-    /// @param conditions that rows of the view meet
+    /// An updatable view that is written.
+    ///
+    /// @param columns the view's columns as expressions over the table
+    /// @param conditions the conditions that the view's rows meet
     record View(Relation relation, List<Expr> columns, List<Expr> conditions, boolean isBarrier) {}
 
     private TargetTables() {}
@@ -54,7 +59,7 @@ final class TargetTables {
         return new Written(relation, item.entry(), item, null);
     }
 
-    /// Whether a trigger does what the command wants of the view's rows.
+    /// Returns true if the view has an INSTEAD OF trigger for the command.
     private static boolean hasTrigger(Relation view, Query.Command command) {
         var event =
                 switch (command) {
@@ -104,8 +109,8 @@ final class TargetTables {
         return new Written(opened.base(), entry, item, seen);
     }
 
-    /// The view's columns as names for those of entry `entry`. Computed ones get an entry of their
-    /// own, as the columns of a join have one.
+    /// Returns an item that maps the view's column names to range table entry `entry`. Computed
+    /// columns get an extra entry, in the form of a join.
     static NamespaceItem shown(
             QueryScope scope, Relation view, String alias, int entry, List<Expr> expressions) {
         var names = new ArrayList<String>();
@@ -156,7 +161,7 @@ final class TargetTables {
                 true);
     }
 
-    /// That rows of the relation can be written as such.
+    /// Throws unless the relation is a user's table.
     static void check(Relation relation) {
         if (relation.namespace() == PG_CATALOG) {
             throw new SqlException(

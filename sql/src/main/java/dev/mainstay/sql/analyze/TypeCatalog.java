@@ -9,7 +9,7 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import dev.mainstay.sql.type.TypeNames;
 
-/// What the rules of analysis ask about types. Oid 0 stands for "none" in answers.
+/// Answers the analyzer's questions about types. A result of 0 means that there is no such type.
 final class TypeCatalog {
 
     private final CatalogView catalog;
@@ -28,17 +28,17 @@ final class TypeCatalog {
         return type;
     }
 
-    /// The type as error messages show it.
+    /// Returns the type's name as error messages show it.
     String name(int oid) {
         return oid == 0 ? "-" : TypeNames.format(type(oid));
     }
 
-    /// The same with its length.
+    /// Returns the type's name with its typmod.
     String name(int oid, int typmod) {
         return TypeNames.format(type(oid), typmod);
     }
 
-    /// What a domain is made of in the end; any other type itself.
+    /// Returns the base type of a domain, through nested domains; any other type is its own base.
     int base(int oid) {
         var type = type(oid);
         while (type.kind() == TypeKind.DOMAIN) {
@@ -47,7 +47,7 @@ final class TypeCatalog {
         return type.oid();
     }
 
-    /// The typmod that goes with [#base]: a domain's own, else the given one.
+    /// Returns the typmod that goes with [#base]: a domain's own, or else `typmod`.
     int baseTypmod(int oid, int typmod) {
         var type = type(oid);
         int found = typmod;
@@ -58,14 +58,14 @@ final class TypeCatalog {
         return found;
     }
 
-    /// The type of a true array's elements.
+    /// Returns the element type of a true array, or 0.
     int element(int oid) {
         var type = type(oid);
-        // Those of fixed length, as point, are no arrays; int2vector and record[] are.
+        // Fixed-length types such as point are not arrays; int2vector and record[] are.
         return type.length() == -1 ? type.element() : 0;
     }
 
-    /// As [#element], also through a domain.
+    /// Returns the element type of an array or of a domain over one, or 0.
     int baseElement(int oid) {
         return element(base(oid));
     }
@@ -78,13 +78,13 @@ final class TypeCatalog {
         return type(oid).category();
     }
 
-    /// Whether the type is the one to prefer in this category; 0 is any.
+    /// Returns true for the preferred type of `category`. NONE matches any category.
     boolean isPreferred(TypeCategory category, int oid) {
         var type = type(oid);
         return (category == TypeCategory.NONE || category == type.category()) && type.isPreferred();
     }
 
-    /// Whether values are rows of a named type.
+    /// Returns true for a composite type or a domain over one.
     boolean isComposite(int oid) {
         return type(base(oid)).kind() == TypeKind.COMPOSITE;
     }

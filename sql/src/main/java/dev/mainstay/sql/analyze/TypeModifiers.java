@@ -8,8 +8,8 @@ import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.PgType;
 import java.util.List;
 
-/// What stands in parentheses behind a type's name, as the number that columns keep: lengths and
-/// NUMERIC's digits are stored with 4 added, the header that PostgreSQL counts in.
+/// Encodes the modifiers of a type name, such as `(10, 2)`, as a typmod. As in PostgreSQL,
+/// character lengths and NUMERIC's digits have 4 added, for the varlena header.
 final class TypeModifiers {
 
     private static final int HEADER = 4;
@@ -22,7 +22,7 @@ final class TypeModifiers {
 
     private TypeModifiers() {}
 
-    /// @param name the type's, as written
+    /// @param name the type's name as written
     static int of(PgType type, String name, List<Expression> modifiers, int position) {
         try {
             return encode(type, name, modifiers);
@@ -80,7 +80,7 @@ final class TypeModifiers {
         return ((precision << 16) | (scale & 0x7FF)) + HEADER;
     }
 
-    /// First the mask of the fields, then perhaps the precision of the seconds.
+    /// Encodes the modifiers of an interval: the mask of its fields, and optionally the precision.
     private static int interval(List<Expression> modifiers) {
         int fields = integer(modifiers.getFirst());
         if (modifiers.size() == 1) {

@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the type that a [TypeName] means.
+/// Resolves a [TypeName] to a type and a typmod.
 public final class TypeResolver {
 
     /// A type with its modifier, -1 for none.
@@ -16,7 +16,7 @@ public final class TypeResolver {
 
     private TypeResolver() {}
 
-    /// 42704 if there is no such type.
+    /// Resolves the name in the catalog's search path. Throws 42704 if there is no such type.
     public static Resolved resolve(TypeName name, CatalogView catalog) {
         return resolve(name, catalog, catalog.searchPath());
     }
@@ -53,7 +53,7 @@ public final class TypeResolver {
         return String.join(".", name.names()) + (name.arrayBounds().isEmpty() ? "" : "[]");
     }
 
-    /// The type of this name, or null; 3F000 if its schema is missing.
+    /// Returns the type with this name, or null. Throws 3F000 if the schema does not exist.
     static @Nullable PgType find(
             List<String> names, CatalogView catalog, List<Integer> searchPath, int position) {
         var qualified = QualifiedName.of(names);

@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.query.RangeEntry;
 import org.jspecify.annotations.Nullable;
 
-/// Errors for names that nothing in FROM has, with a hint at what may have been meant.
+/// Builds the errors for unknown columns and tables, with a hint at similar names.
 final class UnknownNameErrors {
 
     private static final int MAX_DISTANCE = 3;
@@ -102,7 +102,7 @@ final class UnknownNameErrors {
                 + (second == null ? "\"." : "\" or the column \"" + second + "\".");
     }
 
-    /// Keeps the two nearest names; three equally near ones are no help.
+    /// Keeps the two closest names. Three equally close names give no hint.
     private void consider(String alias, String column, String name, int penalty) {
         if (column.isEmpty() || penalty > distance) {
             return;
@@ -129,7 +129,7 @@ final class UnknownNameErrors {
         }
     }
 
-    /// Levenshtein's, in characters.
+    /// Returns the Levenshtein distance, in characters.
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {

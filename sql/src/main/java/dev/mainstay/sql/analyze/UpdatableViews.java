@@ -22,17 +22,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Views whose rows are rows of one table, so that writing them can mean writing those.
+/// Resolves an automatically updatable view to its base table, so that a write to the view becomes
+/// a write to the table. PostgreSQL: `rewriteTargetView`.
 final class UpdatableViews {
 
-    /// A view seen through to its table.
+    /// A view resolved to its base table.
     ///
-    /// @param base the table
-    /// @param columns what each column of the view is, over columns of entry `entry`
-    /// @param conditions that rows must meet to be in the view
-    /// @param isBarrier whether it or a view below it has `security_barrier`
-    /// @param innerViews those between the view and the table, from the outside in
-    /// @param checks what WITH CHECK OPTION asks of written rows, inner views first
+    /// @param columns the view's columns as expressions over range table entry `entry`
+    /// @param conditions the conditions that the view's rows meet
+    /// @param isBarrier whether the view or a view below it has `security_barrier`
+    /// @param innerViews the views between the view and the table, outermost first
+    /// @param checks the conditions of WITH CHECK OPTION, innermost first
     record Opened(
             Relation base,
             int entry,
@@ -42,7 +42,7 @@ final class UpdatableViews {
             List<InnerView> innerViews,
             List<ViewCheck> checks) {
 
-        /// The view's column for each of the table's that it shows.
+        /// Maps the table's column numbers to the view's.
         Map<Integer, Integer> shown() {
             var shown = new HashMap<Integer, Integer>();
             for (int i = 0; i < columns.size(); i++) {
@@ -62,12 +62,13 @@ final class UpdatableViews {
         this.command = command;
     }
 
-    /// @param entry the place that the table has or will have in the range table
+    /// @param entry the index that the table has or will have in the range table
     static Opened open(AnalysisState analysis, Relation view, Query.Command command, int entry) {
         return new UpdatableViews(analysis, command).open(view, entry, false);
     }
 
-    /// The columns of a view that UPDATE can set, by number; null if its rows can't be changed.
+    /// Returns the numbers of the view's columns that UPDATE can set, or null if the view is not
+    /// updatable.
     static @Nullable Set<Integer> writableColumns(AnalysisState analysis, Relation view) {
         try {
             var opened = open(analysis, view, Query.Command.UPDATE, 1);
@@ -84,7 +85,7 @@ final class UpdatableViews {
         }
     }
 
-    /// @param isChecked whether an outer view asks its inner ones to check rows too
+    /// @param isChecked whether an outer view has WITH CASCADED CHECK OPTION
     private Opened open(Relation view, int entry, boolean isChecked) {
         var option = view.options().get("check_option");
         boolean isCascaded = isChecked || "cascaded".equalsIgnoreCase(option);
@@ -122,7 +123,7 @@ final class UpdatableViews {
             inner.addFirst(new InnerView(nested.view(), below.shown()));
         }
         var checks = new ArrayList<>(below.checks());
-        // Another copy: planning takes queries apart.
+        // Analyze a second copy, because planning changes subqueries in place.
         var again = isCascaded || option != null ? ViewExpander.open(analysis, view).where : null;
         if (again != null) {
             checks.add(new ViewCheck(view.name(), replace(again, source, 0, below.columns())));
@@ -130,7 +131,7 @@ final class UpdatableViews {
         return new Opened(below.base(), entry, columns, conditions, isBarrier, inner, checks);
     }
 
-    /// The conditions of a view, and one that is asked of its rows.
+    /// Adds a condition to the conditions of a view, behind its security barrier if it has one.
     static List<Expr> and(List<Expr> ofView, boolean isBarrier, Expr condition) {
         if (isBarrier) {
             return SecurityBarriers.behind(ofView, condition);
@@ -158,7 +159,7 @@ final class UpdatableViews {
         return new Opened(relation, entry, columns, List.of(), false, List.of(), List.of());
     }
 
-    /// Columns of entry `source`, `depth` queries outwards, become what they stand for.
+    /// Replaces references to entry `source`, `depth` levels out, by the expressions in `columns`.
     private static Expr replace(Expr expression, int source, int depth, List<Expr> columns) {
         if (expression instanceof Expr.Var variable
                 && variable.entry() == source
@@ -183,7 +184,7 @@ final class UpdatableViews {
         QueryTree.eachSubquery(query, inner -> replace(inner, source, depth + 1, columns));
     }
 
-    /// Why rows of the view are not rows of a table, as errors say it.
+    /// Returns why a view is not automatically updatable, in the wording of the error; or null.
     static @Nullable String obstacle(Query query) {
         if (!query.distinct.isEmpty()) {
             return "Views containing DISTINCT";
@@ -240,7 +241,7 @@ final class UpdatableViews {
                                 .formatted(doing, name, name));
     }
 
-    /// 0A000 for a column of the view that only computes.
+    /// Returns the error 0A000 for a write to a computed column of a view.
     static SqlException notWritable(Query.Command command, Relation view, String column) {
         return new SqlException(
                         SqlState.FEATURE_NOT_SUPPORTED,

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// UPDATE, and the assignments that ON CONFLICT DO UPDATE shares with it.
+/// Analyzes UPDATE, and the parts that DELETE, MERGE and ON CONFLICT DO UPDATE share with it.
 final class UpdateAnalyzer {
 
     private UpdateAnalyzer() {}
@@ -35,7 +35,7 @@ final class UpdateAnalyzer {
         return query;
     }
 
-    /// The written table and what else the statement reads; the latter cannot look at the former.
+    /// Adds the written table and the items of FROM or USING, which must not refer to that table.
     static void from(QueryScope scope, TargetTables.Written table, List<TableRef> others) {
         scope.query.from.add(new FromItem.Entry(table.entry()));
         scope.namespace.add(table.item().lateral(true, false));
@@ -43,7 +43,7 @@ final class UpdateAnalyzer {
         scope.namespace.set(0, table.item());
     }
 
-    /// WHERE, after what a view asks of its rows.
+    /// Analyzes WHERE, and puts the conditions of a written view before it.
     static @Nullable Expr where(
             QueryScope scope, TargetTables.Written table, @Nullable Expression written) {
         var condition =
@@ -62,7 +62,8 @@ final class UpdateAnalyzer {
         return all.size() == 1 ? all.getFirst() : new Expr.Bool(Expr.BoolKind.AND, all, 0);
     }
 
-    /// The number of the stored column that a name stands for, which may be a view's.
+    /// Returns the number of the table column that a name refers to, through the view if there is
+    /// one.
     static int attribute(
             Query.Command command, TargetTables.Written table, String name, int location) {
         var view = table.view();
@@ -138,8 +139,8 @@ final class UpdateAnalyzer {
         return targets;
     }
 
-    /// Several assignments to parts of one column become one, each working on what the one before
-    /// has made.
+    /// Adds a target. Assignments to parts of one column are merged, each applied to the result of
+    /// the previous one.
     static void addTarget(List<Target> targets, Target added) {
         for (int i = 0; i < targets.size(); i++) {
             var earlier = targets.get(i);
@@ -158,7 +159,8 @@ final class UpdateAnalyzer {
         targets.add(added);
     }
 
-    /// The same store into another container; null if it is none.
+    /// Returns the assignment `store` applied to another container, or null if `store` assigns no
+    /// element or field.
     private static @Nullable Expr onto(Expr store, Expr container) {
         return switch (store) {
             case Expr.FieldStore e ->

@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A row of expressions in which DEFAULT may stand: of INSERT, and of UPDATE's `SET (…) = ROW(…)`.
+/// Analyzes a row that may contain DEFAULT: in INSERT, and in UPDATE's `SET (…) = ROW(…)`.
 final class ValuesRowAnalyzer {
 
     private ValuesRowAnalyzer() {}

@@ -8,7 +8,7 @@ import dev.mainstay.sql.query.Expr;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Names in the code of a function: of columns, or of what [VariableResolver] knows.
+/// Resolves a name in a routine's body to a variable ([VariableResolver]) or to a column.
 final class VariableReferences {
 
     private VariableReferences() {}
@@ -46,7 +46,7 @@ final class VariableReferences {
                 .at(location);
     }
 
-    /// The row behind `variable.*`, or null if the names mean no variable.
+    /// Returns the row that `variable.*` expands, or null if the names refer to no variable.
     static @Nullable Expr row(QueryScope scope, List<String> names, int location) {
         var variables = scope.analysis.context.variables();
         var variable = variables == null || names.isEmpty() ? null : variables.find(names);

@@ -5,23 +5,23 @@ import dev.mainstay.sql.type.NamedTypes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What names mean in the code of a function, beside columns: its parameters and variables. Their
-/// values are the statement's arguments.
+/// Resolves the parameters and variables of a routine for the analyzer. Their values are passed to
+/// the statement as parameters.
 public interface VariableResolver {
 
-    /// What an array of rows that the code can name as a table has before its name.
+    /// The prefix of a variable that holds an array of rows, which the routine can name as a table.
     String TABLE = "table ";
 
-    /// @param number as of `$1`
-    /// @param length how many of the names it took; others are fields of its value
+    /// @param number the parameter number, as in `$1`
+    /// @param length how many of the dotted names identify the variable; the rest select fields
     record Variable(int number, int type, int typmod, int length) {}
 
-    /// The variable that the first names mean, or null.
+    /// Returns the variable that the leading names refer to, or null.
     @Nullable Variable find(List<String> names);
 
-    /// The fields of a variable of type `record`, as it is now; null if it has none yet.
+    /// Returns the current fields of a `record` variable, or null if it has none yet.
     @Nullable NamedTypes fields(int number);
 
-    /// What is meant if there is a column of the same name.
+    /// Returns how to resolve a name that is both a variable and a column.
     Conflict conflict();
 }

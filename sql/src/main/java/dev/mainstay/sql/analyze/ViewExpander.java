@@ -10,12 +10,13 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
 
-/// Opens views: their stored SQL as a query of its own.
+/// Expands a view by parsing and analyzing its stored SQL.
 final class ViewExpander {
 
     private ViewExpander() {}
 
-    /// The query that stands for a view in FROM. An unexpanded view has only its columns.
+    /// Returns the query for a view in FROM. If views are not expanded, the query has only the
+    /// view's columns.
     static Query inFrom(AnalysisState analysis, Relation view) {
         if (analysis.expandsViews) {
             return open(analysis, view);

@@ -17,7 +17,7 @@ import dev.mainstay.sql.type.Oids;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The definitions of windows, those of WINDOW first, then those behind OVER.
+/// Analyzes window definitions: first those in WINDOW, then those after OVER.
 final class WindowAnalyzer {
 
     private WindowAnalyzer() {}
@@ -28,7 +28,7 @@ final class WindowAnalyzer {
         boolean isShared = false;
         for (int i = 0; i < places.length; i++) {
             var window = window(scope, scope.windows.get(i));
-            // What two OVER clauses say alike is computed in one go.
+            // Equal OVER clauses share one window, which is computed once.
             int known = window.name() == null ? indexOf(windows, window) : -1;
             if (known < 0) {
                 windows.add(window);
@@ -71,7 +71,7 @@ final class WindowAnalyzer {
         return offset == null ? null : CanonicalExpressions.strip(offset);
     }
 
-    /// Calls refer to windows by their places in the query's list.
+    /// Renumbers the windows that calls refer to, after equal windows were merged.
     private static Expr moved(Expr expression, int[] places) {
         var inner = ExprTree.map(expression, child -> moved(child, places));
         return inner instanceof Expr.WindowCall call
@@ -214,7 +214,7 @@ final class WindowAnalyzer {
         return converted;
     }
 
-    /// What is added to a value of the sorted column's type.
+    /// Coerces the offset of a RANGE frame to a type that can be added to the sort column.
     private static Expr distance(QueryScope scope, Expr offset, GroupClause order) {
         int column = 0;
         for (var target : scope.query.targets) {

@@ -7,7 +7,7 @@ import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.query.ExprTree;
 
-/// Calls with OVER.
+/// Analyzes calls with OVER.
 final class WindowCallAnalyzer {
 
     private WindowCallAnalyzer() {}
@@ -64,7 +64,7 @@ final class WindowCallAnalyzer {
                 });
     }
 
-    /// The window's place in the query's list; what stands in parentheses is a new one.
+    /// Returns the index of the call's window in the scope. `OVER (…)` adds a new window.
     private static int window(QueryScope scope, WindowDef over) {
         var name = over.name();
         if (name == null) {

@@ -1,10 +1,43 @@
-/// PostgreSQL's parse analysis: a syntax tree and the catalog in, a [dev.mainstay.sql.query.Query]
-/// out. Names become oids and places in the range table, operators and functions are chosen, casts
-/// made explicit, views opened, defaults put in.
+/// Parse analysis: turns a syntax tree into a [dev.mainstay.sql.query.Query]. It resolves names to
+/// oids and range table indexes, chooses operators and functions, and makes casts explicit. It also
+/// does the work of PostgreSQL's rewriter: it expands views and fills in defaults.
 ///
-/// [Analyzer] is the door; [TypeResolver] finds types by name. The division follows PostgreSQL's
-/// own, rule by rule, so that each can be compared. Reads nothing but the catalog it is given; one
-/// thread a statement.
+/// Start at [Analyzer], then read [SelectAnalyzer] and [ExpressionAnalyzer]. The classes follow
+/// PostgreSQL's `src/backend/parser` rule by rule. They read only the given catalog, and one thread
+/// analyzes a statement.
+///
+/// **Entry and state:** [Analyzer], [AnalyzerContext], [AnalysisState], [QueryScope],
+/// [ExpressionKind], [DdlExpressionKind], [ParameterTypes].
+///
+/// **Statements:** [StatementAnalyzer], [SelectAnalyzer], [SetOperationAnalyzer], [InsertAnalyzer],
+/// [UpdateAnalyzer], [DeleteAnalyzer], [MergeAnalyzer], [ProcedureCallAnalyzer].
+///
+/// **FROM and WITH:** [FromAnalyzer], [JoinAnalyzer], [FromFunctionAnalyzer], [RangeTable],
+/// [NamespaceItem], [ViewExpander], [CteAnalyzer], [CteItem], [SearchCycleAnalyzer],
+/// [SearchCycleRewrite].
+///
+/// **Other clauses:** [TargetListAnalyzer], [ResultColumnNames], [ColumnOrigins],
+/// [GroupByAnalyzer], [GroupingCheck], [SortClauseAnalyzer], [SortItemAnalyzer], [SortOperators],
+/// [WindowAnalyzer], [LimitAnalyzer], [LockingClauseAnalyzer].
+///
+/// **Writes:** [TargetTables], [UpdatableViews], [AssignmentAnalyzer], [MultiAssignmentSources],
+/// [ValuesRowAnalyzer], [ColumnDefaults], [OnConflictAnalyzer], [ReturningAnalyzer].
+///
+/// **Expressions:** [ExpressionAnalyzer], [LiteralAnalyzer], [ComparisonAnalyzer],
+/// [RowComparisonAnalyzer], [ConditionalAnalyzer], [ArrayAndFieldAnalyzer],
+/// [JsonSubscriptAnalyzer], [SubLinkAnalyzer], [StoredExpressionAnalyzer],
+/// [RoutineExpressionAnalyzer], [ExprLocations], [LocationStripper], [QueryEquality].
+///
+/// **Calls:** [FunctionCallAnalyzer], [FunctionLookup], [OperatorLookup], [OverloadResolution],
+/// [OverloadCandidate], [Polymorphism], [CallChecks], [SetReturningCalls], [AggregateAnalyzer],
+/// [AggregateLevels], [OrderedSetAnalyzer], [WindowCallAnalyzer].
+///
+/// **Names:** [ColumnReferences], [ColumnLookup], [RelationLookup], [RowFieldLookup],
+/// [VariableReferences], [VariableResolver], [QualifiedName], [UnknownNameErrors], [RegTypeNames],
+/// [ObjectNameReader], [Collations].
+///
+/// **Types and casts:** [TypeResolver], [TypeModifiers], [TypeCatalog], [RangeTypes], [CommonType],
+/// [Coercions], [CoercionPath], [CoercionMode], [RowCoercion].
 @NullMarked
 package dev.mainstay.sql.analyze;
 

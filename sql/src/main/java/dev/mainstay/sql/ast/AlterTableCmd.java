@@ -7,13 +7,14 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One action of ALTER TABLE and its like; `name` is the column's or the constraint's.
+/// One action of ALTER TABLE, or of ALTER on another kind of relation. `name` names the column or
+/// the constraint.
 public sealed interface AlterTableCmd {
 
     /// `missingOk` is IF NOT EXISTS.
     record AddColumn(ColumnDef def, boolean missingOk) implements AlterTableCmd {}
 
-    /// SET DEFAULT, or with null DROP DEFAULT.
+    /// SET DEFAULT, or DROP DEFAULT if `def` is null.
     record ColumnDefault(String name, @Nullable Expression def) implements AlterTableCmd {}
 
     record SetNotNull(String name) implements AlterTableCmd {}
@@ -22,7 +23,8 @@ public sealed interface AlterTableCmd {
 
     record DropExpression(String name, boolean missingOk) implements AlterTableCmd {}
 
-    /// The column is named, or for an index numbered by `num` from 1.
+    /// SET STATISTICS. A table's column has a `name`; an index's column has the number `num`, from
+    /// 1.
     record SetStatistics(@Nullable String name, int num, int value) implements AlterTableCmd {}
 
     /// SET (…), or with `isReset` RESET (…), of a column.
@@ -43,7 +45,8 @@ public sealed interface AlterTableCmd {
     record DropColumn(String name, DropBehavior behavior, boolean missingOk)
             implements AlterTableCmd {}
 
-    /// The type and the collation are in `def`, as is the expression of USING, `rawDefault`.
+    /// ALTER COLUMN … TYPE. `def` holds the type, the collation and, as `rawDefault`, the USING
+    /// expression.
     record AlterColumnType(String name, ColumnDef def, DropBehavior behavior)
             implements AlterTableCmd {}
 
@@ -66,7 +69,7 @@ public sealed interface AlterTableCmd {
     /// SET (…), or with `isReset` RESET (…), of the relation.
     record RelOptions(List<DefElem> options, boolean isReset) implements AlterTableCmd {}
 
-    /// CLUSTER ON, or with null SET WITHOUT CLUSTER.
+    /// CLUSTER ON, or SET WITHOUT CLUSTER if `name` is null.
     record ClusterOn(@Nullable String name) implements AlterTableCmd {}
 
     /// SET LOGGED or UNLOGGED.
@@ -79,18 +82,18 @@ public sealed interface AlterTableCmd {
 
     record DropInherit(RangeVar parent) implements AlterTableCmd {}
 
-    /// OF type, or with null NOT OF.
+    /// OF type, or NOT OF if `type` is null.
     record OfType(@Nullable TypeName type) implements AlterTableCmd {}
 
-    /// n NOTHING, f FULL, d DEFAULT, i USING INDEX `name`.
+    /// REPLICA IDENTITY. `name` is the index of USING INDEX.
     record ReplicaIdentity(ReplicaIdentityKind identityType, @Nullable String name)
             implements AlterTableCmd {}
 
-    /// ENABLE or DISABLE of a trigger or a rule, as written: `ENABLE ALWAYS TRIGGER`. `name` is
-    /// null for ALL and USER, which `what` then ends with.
+    /// ENABLE or DISABLE of a trigger or a rule. `what` has the keywords, such as `ENABLE ALWAYS
+    /// TRIGGER`. For ALL and USER, `what` ends with that keyword and `name` is null.
     record SwitchTrigger(String what, @Nullable String name) implements AlterTableCmd {}
 
-    /// ENABLE, DISABLE, FORCE or NO FORCE ROW LEVEL SECURITY, by its first word or two.
+    /// ROW LEVEL SECURITY. `what` is ENABLE, DISABLE, FORCE or NO FORCE.
     record RowSecurity(String what) implements AlterTableCmd {}
 
     /// `bound` is null for an index.

@@ -3,13 +3,13 @@ package dev.mainstay.sql.ast;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A step of PL/pgSQL. SQL in it is text: it means what its names mean when it runs. `line` counts
-/// from 1.
+/// A PL/pgSQL statement (PostgreSQL's `PLpgSQL_stmt`). SQL inside it stays text, because its names
+/// are resolved only when it runs. `line` counts from 1.
 public sealed interface BlockStep {
 
     int line();
 
-    /// What a name means that a variable and a column have.
+    /// `#variable_conflict`: what a name means that matches both a variable and a column.
     enum Conflict {
         ERROR,
         VARIABLE,
@@ -26,12 +26,12 @@ public sealed interface BlockStep {
             int line)
             implements BlockStep {}
 
-    /// A variable.
+    /// The declaration of a variable.
     ///
     /// @param type null for an alias
-    /// @param isRow whether `type` names a table: `%ROWTYPE`
-    /// @param value an expression, or null; of an alias the name of the other one
-    /// @param cursor the query of a cursor, or null
+    /// @param isRow true for `%ROWTYPE`, where `type` names a table
+    /// @param value the initial value, or null; for an alias, the name of the aliased variable
+    /// @param cursor the query of a bound cursor, or null
     record Declaration(
             String name,
             @Nullable TypeName type,
@@ -44,37 +44,39 @@ public sealed interface BlockStep {
 
     /// `CURSOR (parameters) FOR query`.
     ///
-    /// @param isScroll null if nothing is said
+    /// @param isScroll null if neither SCROLL nor NO SCROLL is written
     record Cursor(List<Declaration> parameters, String query, @Nullable Boolean isScroll) {}
 
-    /// WHEN … THEN.
+    /// An exception handler: WHEN … THEN.
     ///
-    /// @param conditions names of errors, or SQLSTATEs of five characters
+    /// @param conditions condition names, or SQLSTATEs of five characters
     record Handler(List<String> conditions, List<BlockStep> steps) {}
 
-    /// Where results go: `a, b.c, d[1]`, each as written.
+    /// The targets of INTO, each as written: `a, b.c, d[1]`.
     ///
     /// @param isStrict whether there must be exactly one row
     record Into(List<String> targets, boolean isStrict) {}
 
     record Sql(String text, @Nullable Into into, int line) implements BlockStep {}
 
-    /// @param query without its SELECT
+    /// PERFORM. `query` lacks the keyword SELECT.
     record Perform(String query, int line) implements BlockStep {}
 
-    /// SQL that an expression gives, with the values of `$1` and on.
+    /// Dynamic SQL: an expression for the text, and the USING expressions for `$1`, `$2`, ….
     record Dynamic(String text, List<String> arguments) {}
 
     record Execute(Dynamic statement, @Nullable Into into, int line) implements BlockStep {}
 
-    /// @param target a variable, or a place in it: `a.b[1]`
+    /// An assignment. `target` is a variable, or a field or an element of one: `a.b[1]`.
     record Assign(String target, String value, int line) implements BlockStep {}
 
     record If(List<Branch> branches, List<BlockStep> otherwise, int line) implements BlockStep {}
 
     record Branch(String condition, List<BlockStep> steps) {}
 
-    /// @param operand null if each branch has a condition of its own; else it has a list of values
+    /// CASE.
+    ///
+    /// @param operand null for a searched CASE; else each branch's condition is a list of values
     /// @param otherwise null if there is no ELSE
     record Choice(
             @Nullable String operand,
@@ -99,7 +101,7 @@ public sealed interface BlockStep {
             int line)
             implements BlockStep {}
 
-    /// FOR … IN a query: either `query` or `dynamic` is there.
+    /// FOR … IN a query. Either `query` or `dynamic` is set.
     record Each(
             @Nullable String label,
             List<String> targets,
@@ -109,7 +111,7 @@ public sealed interface BlockStep {
             int line)
             implements BlockStep {}
 
-    /// FOR … IN a cursor that is declared with a query.
+    /// FOR … IN a bound cursor.
     record EachOfCursor(
             @Nullable String label,
             List<String> targets,
@@ -119,7 +121,7 @@ public sealed interface BlockStep {
             int line)
             implements BlockStep {}
 
-    /// OPEN. A cursor that has its query already takes `arguments`, whose names may be empty.
+    /// OPEN. A bound cursor takes `arguments`; a positional argument has the empty name.
     record Open(
             String cursor,
             @Nullable Boolean isScroll,
@@ -129,7 +131,7 @@ public sealed interface BlockStep {
             int line)
             implements BlockStep {}
 
-    /// FETCH, or without `into` MOVE.
+    /// FETCH, or MOVE if `into` is null.
     ///
     /// @param count an expression
     record Fetch(
@@ -152,7 +154,7 @@ public sealed interface BlockStep {
             int line)
             implements BlockStep {}
 
-    /// EXIT, or with `isNext` CONTINUE.
+    /// EXIT or CONTINUE.
     record Leave(boolean isNext, @Nullable String label, @Nullable String condition, int line)
             implements BlockStep {}
 
@@ -160,14 +162,16 @@ public sealed interface BlockStep {
 
     record ReturnNext(@Nullable String value, int line) implements BlockStep {}
 
-    /// RETURN QUERY: either `query` or `dynamic` is there.
+    /// RETURN QUERY. Either `query` or `dynamic` is set.
     record ReturnQuery(@Nullable String query, @Nullable Dynamic dynamic, int line)
             implements BlockStep {}
 
-    /// @param level as `notice`
-    /// @param condition an error's name or SQLSTATE, or null
-    /// @param format with `%` for each of the `arguments`, which are expressions
-    /// @param options of USING; without anything at all the handled error is raised again
+    /// RAISE. Without a condition, a format or options, it raises the handled error again.
+    ///
+    /// @param level for example `notice`
+    /// @param condition a condition name or a SQLSTATE, or null
+    /// @param format the message, with a `%` for each expression in `arguments`
+    /// @param options the items of USING
     record Raise(
             String level,
             @Nullable String condition,
@@ -177,12 +181,12 @@ public sealed interface BlockStep {
             int line)
             implements BlockStep {}
 
-    /// @param name as `hint`
+    /// A name with a value, such as `hint = expression`.
     record Option(String name, String value) {}
 
     record Assert(String condition, @Nullable String message, int line) implements BlockStep {}
 
-    /// GET DIAGNOSTICS; `isStacked` of the handled error. An option's name is the target.
+    /// GET [STACKED] DIAGNOSTICS. The name of each item is its target variable.
     record Diagnose(boolean isStacked, List<Option> items, int line) implements BlockStep {}
 
     /// COMMIT or ROLLBACK.

@@ -1,9 +1,9 @@
 package dev.mainstay.sql.ast;
 
-/// The value of a literal, of the kind that the lexer gave it.
+/// The value of a literal, as the lexer has classified it.
 public sealed interface Constant {
 
-    /// The value's text: digits, characters, true or false; empty for NULL.
+    /// Returns the value as text: digits, characters, `true` or `false`; empty for NULL.
     String text();
 
     record IntegerValue(int ival) implements Constant {
@@ -13,7 +13,7 @@ public sealed interface Constant {
         }
     }
 
-    /// A number with a point or an exponent, or an integer beyond four bytes; as written.
+    /// A number with a point or an exponent, or an integer too large for `int`, as written.
     record FloatValue(String fval) implements Constant {
         @Override
         public String text() {
@@ -28,7 +28,7 @@ public sealed interface Constant {
         }
     }
 
-    /// The digits behind a `b` or an `x`, that letter included.
+    /// A bit string: `b` or `x`, followed by the digits.
     record BitStringValue(String bsval) implements Constant {
         @Override
         public String text() {

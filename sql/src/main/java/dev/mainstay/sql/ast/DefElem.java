@@ -3,17 +3,17 @@ package dev.mainstay.sql.ast;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An option: a name and mostly a value, as in `WITH (fillfactor = 70)`.
+/// An option with a name and usually a value, as in `WITH (fillfactor = 70)`.
 ///
-/// @param defnamespace what stands before the name's dot, as `toast`, or null
-/// @param arg null where only the name is written
+/// @param defnamespace the prefix of a dotted name, such as `toast`, or null
+/// @param arg null if only the name is written
 public record DefElem(
         @Nullable String defnamespace, String defname, @Nullable Value arg, int location) {
 
     public sealed interface Value
             permits Scalar, Names, Star, Roles, Nested, TypeName, SessionStmt.VariableSetStmt {
 
-        /// The value as a plain text, as most options want it.
+        /// Returns the value as plain text.
         String text();
     }
 
@@ -46,7 +46,7 @@ public record DefElem(
         }
     }
 
-    /// Options inside of an option.
+    /// A list of options as the value of an option.
     public record Nested(List<DefElem> options) implements Value {
         @Override
         public String text() {
@@ -54,7 +54,7 @@ public record DefElem(
         }
     }
 
-    /// The value's text, or null where only the name is written.
+    /// Returns the value as text, or null if only the name is written.
     public @Nullable String text() {
         return arg == null ? null : arg.text();
     }

@@ -4,18 +4,18 @@ import dev.mainstay.sql.ast.PreparableStmt.SelectStmt;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What can stand where a value is asked for.
+/// An expression as parsed.
 ///
-/// Conversions that the grammar itself makes are done: `x::int` is a [TypeCast], `EXTRACT(…)`,
-/// `SUBSTRING(… FROM …)`, `AT TIME ZONE` and their like are [FuncCall]s of functions in
-/// `pg_catalog`, `NOT IN` is `<>` with kind `IN`.
+/// The parser has already rewritten the special syntax: `x::int` is a [TypeCast]; `EXTRACT(…)`,
+/// `SUBSTRING(… FROM …)` and `AT TIME ZONE` are [FuncCall]s of functions in `pg_catalog`; `NOT IN`
+/// is the operator `<>` with the kind `IN`.
 public sealed interface Expression {
 
-    /// The place of the word or sign that makes this node what it is: an operator's own place, not
-    /// that of its left operand. [ExpressionLocations#start] has the latter.
+    /// Returns the position of the node's own token. For an operator that is not the start of its
+    /// left operand, which [ExpressionLocations#start] returns.
     int location();
 
-    /// `a.b.c`, or with `star` `a.b.*`.
+    /// `a.b.c`, or `a.b.*` if `star` is set.
     record ColumnRef(List<String> fields, boolean star, int location) implements Expression {}
 
     /// `$number`.
@@ -45,14 +45,14 @@ public sealed interface Expression {
         ILIKE,
         /// The name is `~` or `!~`.
         SIMILAR,
-        /// `rexpr` is an [ExprList] of two, as for the next three.
+        /// For all four kinds of BETWEEN, `rexpr` is an [ExprList] of the two bounds.
         BETWEEN,
         NOT_BETWEEN,
         BETWEEN_SYM,
         NOT_BETWEEN_SYM
     }
 
-    /// An operator, perhaps qualified, or what the grammar treats alike; `lexpr` is null for a
+    /// An operator call, or a construct that the grammar treats like one. `lexpr` is null for a
     /// prefix operator.
     record AExpr(
             AExprKind kind,
@@ -62,7 +62,7 @@ public sealed interface Expression {
             int location)
             implements Expression {}
 
-    /// Several expressions where one is expected: the right-hand side of IN and BETWEEN.
+    /// The list on the right-hand side of IN or BETWEEN.
     record ExprList(List<Expression> items, int location) implements Expression {}
 
     record TypeCast(Expression arg, TypeName typeName, int location) implements Expression {}
@@ -71,12 +71,12 @@ public sealed interface Expression {
     record CollateClause(@Nullable Expression arg, List<String> collname, int location)
             implements Expression {}
 
-    /// A function's call.
+    /// A function call.
     ///
     /// @param aggWithinGroup `aggOrder` was written as WITHIN GROUP (ORDER BY …)
     /// @param aggStar `f(*)`
     /// @param funcVariadic the last argument is marked VARIADIC
-    /// @param isSqlSyntax written in SQL's special form, as `EXTRACT(… FROM …)`
+    /// @param isSqlSyntax the call was written in special syntax, such as `EXTRACT(… FROM …)`
     record FuncCall(
             List<String> funcname,
             List<Expression> args,
@@ -91,7 +91,7 @@ public sealed interface Expression {
             int location)
             implements Expression {
 
-        /// A plain call.
+        /// Creates a call that has only arguments.
         public FuncCall(List<String> funcname, List<Expression> args, int location) {
             this(
                     funcname, args, List.of(), null, null, false, false, false, false, false,
@@ -108,14 +108,14 @@ public sealed interface Expression {
         NOT
     }
 
-    /// Chains of AND and of OR are one node.
+    /// AND, OR or NOT. A chain such as `a AND b AND c` is one node.
     record BoolExpr(BoolExprType boolop, List<Expression> args, int location)
             implements Expression {}
 
     enum SubLinkType {
         EXISTS,
         ALL,
-        /// Also IN, without an `operName`.
+        /// ANY, or IN if `operName` is empty.
         ANY,
         EXPR,
         ARRAY
@@ -158,14 +158,14 @@ public sealed interface Expression {
     record BooleanTest(Expression arg, BoolTestType booltesttype, int location)
             implements Expression {}
 
-    /// `ARRAY[…]`, and the brackets inside of it.
+    /// `ARRAY[…]`, or a nested `[…]`.
     record AArrayExpr(List<Expression> elements, int location) implements Expression {}
 
-    /// `ROW(…)`, or without the word, `isImplicit`, `(a, b)`.
+    /// `ROW(…)`, or `(a, b)` if `isImplicit`.
     record RowExpr(List<Expression> args, boolean isImplicit, int location) implements Expression {}
 
-    /// `(arg).field`, `(arg).*`, `arg[1]`; what follows a [ColumnRef] too, from its first subscript
-    /// on.
+    /// `(arg).field`, `(arg).*` or `arg[1]`. After a [ColumnRef], the indirection begins at the
+    /// first subscript.
     record AIndirection(Expression arg, List<Indirection> indirection) implements Expression {
         @Override
         public int location() {
@@ -179,7 +179,7 @@ public sealed interface Expression {
 
         record Star() implements Indirection {}
 
-        /// `[uidx]`, or with `isSlice` `[lidx:uidx]`, where both may be left out.
+        /// `[uidx]`, or the slice `[lidx:uidx]`, in which either bound may be omitted.
         record AIndices(boolean isSlice, @Nullable Expression lidx, @Nullable Expression uidx)
                 implements Indirection {}
     }
@@ -212,8 +212,8 @@ public sealed interface Expression {
     /// `WHERE CURRENT OF cursorName`
     record CurrentOfExpr(String cursorName, int location) implements Expression {}
 
-    /// Column `colno` (from 1) of `source`, for `SET (a, b) = source`: the same object for each of
-    /// the `ncolumns` columns.
+    /// Column `colno` (from 1) of `source` in `SET (a, b) = source`. All `ncolumns` references
+    /// share one `source` object.
     record MultiAssignRef(Expression source, int colno, int ncolumns) implements Expression {
         @Override
         public int location() {

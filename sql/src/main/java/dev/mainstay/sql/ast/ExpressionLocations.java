@@ -12,13 +12,13 @@ import dev.mainstay.sql.ast.Expression.TypeCast;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where expressions begin.
+/// Finds where a parsed expression begins in the statement's text.
 public final class ExpressionLocations {
 
     private ExpressionLocations() {}
 
-    /// The leftmost place in an expression that is known, as PostgreSQL's `exprLocation`; -1 for
-    /// none.
+    /// Returns the leftmost known position in the expression, or -1, like PostgreSQL's
+    /// `exprLocation`.
     public static int start(@Nullable Expression expression) {
         var left = -1;
         for (var at = expression; at != null; at = leftOperand(at)) {

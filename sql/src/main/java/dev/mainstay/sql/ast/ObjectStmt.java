@@ -8,17 +8,18 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements about schemas, types, functions and databases, and those that name an object of any
-/// kind.
+/// Statements about schemas, types, functions, triggers and databases, and statements such as DROP
+/// that apply to any kind of object.
 public sealed interface ObjectStmt extends Statement {
 
-    /// An object's name.
+    /// The name of an object.
     ///
-    /// @param names its parts; for what belongs to a relation (a trigger, a column, a constraint)
-    ///   the relation's parts, then its own name
-    /// @param args the types of a function's, an aggregate's or an operator's arguments, null where
-    ///   they are not written; NONE of an operator is a null
-    /// @param type set where the grammar takes a type: TYPE, DOMAIN, and DOMCONSTRAINT's domain
+    /// @param names the parts of the name; a trigger, column or constraint has the parts of its
+    ///   relation's name first
+    /// @param args the argument types of a function, aggregate or operator, or null if they are not
+    ///   written; an operator's NONE is a null element
+    /// @param type set where the grammar takes a type name: for TYPE, DOMAIN, and the domain of
+    ///   DOMCONSTRAINT
     record ObjectWithArgs(
             List<String> names,
             @Nullable List<@Nullable TypeName> args,
@@ -38,10 +39,11 @@ public sealed interface ObjectStmt extends Statement {
             boolean concurrent)
             implements ObjectStmt {}
 
-    /// Relations, their columns and constraints come as `relation` and `subname`, other things as
-    /// `object`.
+    /// RENAME. `relation` and `subname` name a relation, a column or a constraint; `object` names
+    /// anything else.
     ///
-    /// @param relationType what kind of relation a COLUMN or ATTRIBUTE is said to be in
+    /// @param relationType for a COLUMN or an ATTRIBUTE, the kind of relation that the statement
+    ///   names
     record RenameStmt(
             ObjectType renameType,
             @Nullable ObjectType relationType,
@@ -53,7 +55,7 @@ public sealed interface ObjectStmt extends Statement {
             boolean missingOk)
             implements ObjectStmt {}
 
-    /// Relations come as `relation`, other things as `object`.
+    /// SET SCHEMA. `relation` names a relation, and `object` anything else.
     record AlterObjectSchemaStmt(
             ObjectType objectType,
             @Nullable RangeVar relation,
@@ -62,15 +64,15 @@ public sealed interface ObjectStmt extends Statement {
             boolean missingOk)
             implements ObjectStmt {}
 
-    /// Not for relations: theirs is [AlterTableCmd.ChangeOwner].
+    /// OWNER TO, for all objects but relations, which use [AlterTableCmd.ChangeOwner].
     record AlterOwnerStmt(ObjectType objectType, ObjectWithArgs object, RoleSpec newowner)
             implements ObjectStmt {}
 
-    /// A null `comment` removes it.
+    /// COMMENT ON. A null `comment` removes the comment.
     record CommentStmt(ObjectType objtype, ObjectWithArgs object, @Nullable String comment)
             implements ObjectStmt {}
 
-    /// `schemaname` is null where only AUTHORIZATION names it.
+    /// CREATE SCHEMA. `schemaname` is null if the schema is named after the role of AUTHORIZATION.
     record CreateSchemaStmt(
             @Nullable String schemaname,
             @Nullable RoleSpec authrole,
@@ -81,7 +83,8 @@ public sealed interface ObjectStmt extends Statement {
     record CreateEnumStmt(List<String> typeName, List<String> vals, int location)
             implements ObjectStmt {}
 
-    /// ADD VALUE `newVal`, beside `newValNeighbor` if that is set; or with `oldVal` RENAME VALUE.
+    /// ALTER TYPE … ADD VALUE, next to `newValNeighbor` if that is set; or RENAME VALUE if `oldVal`
+    /// is set.
     record AlterEnumStmt(
             List<String> typeName,
             @Nullable String oldVal,
@@ -98,8 +101,8 @@ public sealed interface ObjectStmt extends Statement {
             List<Constraint> constraints)
             implements ObjectStmt {}
 
-    /// `subtype`: T default (`def` is null to drop it), N DROP NOT NULL, O SET NOT NULL, C ADD
-    /// `constraint`, X DROP CONSTRAINT `name`, V VALIDATE CONSTRAINT `name`.
+    /// ALTER DOMAIN. SET_DEFAULT with a null `def` drops the default. `name` is the constraint to
+    /// drop or validate.
     record AlterDomainStmt(
             AlterDomainAction subtype,
             List<String> typeName,
@@ -112,11 +115,11 @@ public sealed interface ObjectStmt extends Statement {
 
     record CompositeTypeStmt(RangeVar typevar, List<ColumnDef> coldeflist) implements ObjectStmt {}
 
-    /// The parameters of a type (`CREATE TYPE … AS RANGE (…)`).
+    /// `CREATE TYPE … AS RANGE (params)`.
     record CreateRangeStmt(List<String> typeName, List<DefElem> params) implements ObjectStmt {}
 
     enum FunctionParameterMode {
-        /// Nothing is written.
+        /// No mode is written.
         DEFAULT,
         IN,
         OUT,
@@ -152,9 +155,8 @@ public sealed interface ObjectStmt extends Statement {
 
     /// CREATE TRIGGER.
     ///
-    /// @param timing b BEFORE, a AFTER, i INSTEAD OF
-    /// @param columns of UPDATE OF
-    /// @param transitions the changed rows as tables: REFERENCING
+    /// @param columns the columns of UPDATE OF
+    /// @param transitions the transition tables of REFERENCING
     record CreateTrigStmt(
             boolean replace,
             boolean isConstraint,
@@ -171,13 +173,14 @@ public sealed interface ObjectStmt extends Statement {
             TableElement.Attributes attributes)
             implements ObjectStmt {}
 
-    /// `NEW TABLE AS name`, or OLD; or ROW, which PostgreSQL does not take.
+    /// An item of REFERENCING, such as `NEW TABLE AS name`. The grammar also accepts ROW, which
+    /// PostgreSQL then rejects.
     record Transition(boolean isNew, boolean isTable, String name) {}
 
     record AlterFunctionStmt(ObjectType objtype, ObjectWithArgs func, List<DefElem> actions)
             implements ObjectStmt {}
 
-    /// `args` are `as` and perhaps `language`.
+    /// DO. `args` has the option `as`, and optionally `language`.
     record DoStmt(List<DefElem> args) implements ObjectStmt {}
 
     record CreateExtensionStmt(String extname, boolean ifNotExists, List<DefElem> options)

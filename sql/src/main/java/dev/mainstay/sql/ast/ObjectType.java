@@ -48,7 +48,7 @@ public enum ObjectType {
     TYPE,
     VIEW;
 
-    /// The words that name the kind in a statement, in capitals.
+    /// Returns the keywords that name this kind in a statement, in upper case.
     public String words() {
         return switch (this) {
             case ACCESS_METHOD -> "ACCESS METHOD";

@@ -6,7 +6,7 @@ import dev.mainstay.sql.kind.LockWaitPolicy;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The statements that are planned: SELECT and what changes rows.
+/// A statement that is analyzed and planned: SELECT, INSERT, UPDATE, DELETE, MERGE or CALL.
 public sealed interface PreparableStmt extends Statement {
 
     @Nullable WithClause withClause();
@@ -33,10 +33,12 @@ public sealed interface PreparableStmt extends Statement {
         WITH_TIES
     }
 
-    /// A SELECT, VALUES (`valuesLists` is not empty) or a set operation (`op` is not NONE: `larg`
-    /// and `rarg` are set, and besides them only the clauses from `sortClause` to `withClause`).
+    /// A SELECT, a VALUES list (`valuesLists` is not empty) or a set operation (`op` is not NONE).
+    /// A set operation has only `all`, `larg`, `rarg` and the clauses from `sortClause` to
+    /// `withClause`.
     ///
-    /// @param distinctClause null without DISTINCT, empty for DISTINCT, else that of DISTINCT ON
+    /// @param distinctClause null without DISTINCT, empty for plain DISTINCT, else the expressions
+    ///   of DISTINCT ON
     /// @param limitCount a NULL constant for LIMIT ALL
     record SelectStmt(
             @Nullable List<Expression> distinctClause,
@@ -61,13 +63,13 @@ public sealed interface PreparableStmt extends Statement {
             @Nullable SelectStmt rarg)
             implements PreparableStmt {
 
-        /// `SELECT value`.
+        /// Returns `SELECT value`.
         public static SelectStmt of(Expression value) {
             var target = new ResTarget(null, List.of(), value, value.location());
             return of(List.of(target), List.of());
         }
 
-        /// `SELECT targets FROM from`, without any other clause.
+        /// Returns `SELECT targets FROM from`, without any other clause.
         public static SelectStmt of(List<ResTarget> targets, List<TableRef> from) {
             return new SelectStmt(
                     null,
@@ -92,12 +94,12 @@ public sealed interface PreparableStmt extends Statement {
                     null);
         }
 
-        /// The new table that the rows go into: the first SELECT of a set operation names it.
+        /// Returns the INTO clause, or null. In a set operation it belongs to the first SELECT.
         public @Nullable IntoClause into() {
             return larg == null ? intoClause : larg.into();
         }
 
-        /// The query alone, of SELECT INTO.
+        /// Returns the query without its INTO clause.
         public SelectStmt withoutInto() {
             return new SelectStmt(
                     distinctClause,
@@ -172,8 +174,8 @@ public sealed interface PreparableStmt extends Statement {
         NOTHING
     }
 
-    /// `values` are those of INSERT, empty for DEFAULT VALUES; `targetList` its columns, or the
-    /// assignments of UPDATE.
+    /// A WHEN clause of MERGE. For INSERT, `targetList` has the columns and `values` the values
+    /// (none for DEFAULT VALUES). For UPDATE, `targetList` has the assignments.
     record MergeWhenClause(
             boolean matched,
             MergeAction commandType,
@@ -190,7 +192,7 @@ public sealed interface PreparableStmt extends Statement {
             @Nullable Expression whereClause,
             int location) {}
 
-    /// What a conflict is about: columns and expressions, or a constraint's name.
+    /// The target of ON CONFLICT: columns and expressions, or the name of a constraint.
     record InferClause(
             List<TableElement.IndexElem> indexElems,
             @Nullable Expression whereClause,
@@ -199,7 +201,7 @@ public sealed interface PreparableStmt extends Statement {
 
     record WithClause(List<CommonTableExpr> ctes, boolean recursive, int location) {}
 
-    /// `ctematerialized` is null where nothing is said.
+    /// An item of WITH. `ctematerialized` is null unless [NOT] MATERIALIZED is written.
     record CommonTableExpr(
             String ctename,
             List<String> aliascolnames,
@@ -223,11 +225,11 @@ public sealed interface PreparableStmt extends Statement {
             String cyclePathColumn,
             int location) {}
 
-    /// FOR UPDATE and its like; without `lockedRels` for all tables.
+    /// A locking clause such as FOR UPDATE. If `lockedRels` is empty, it applies to all tables.
     record LockingClause(
             List<RangeVar> lockedRels, LockStrength strength, LockWaitPolicy waitPolicy) {}
 
-    /// The table that CREATE TABLE AS, SELECT INTO or CREATE MATERIALIZED VIEW makes.
+    /// The table that CREATE TABLE AS, SELECT INTO or CREATE MATERIALIZED VIEW creates.
     record IntoClause(
             RangeVar rel,
             List<String> colNames,

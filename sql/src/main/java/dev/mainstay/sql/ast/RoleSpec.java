@@ -2,7 +2,7 @@ package dev.mainstay.sql.ast;
 
 import org.jspecify.annotations.Nullable;
 
-/// A role's name, or a word that stands for one. `rolename` is set for `NAMED` only.
+/// A role name, or a keyword such as CURRENT_USER. `rolename` is set for `NAMED` only.
 public record RoleSpec(Type roletype, @Nullable String rolename, int location) {
 
     public enum Type {
@@ -13,7 +13,7 @@ public record RoleSpec(Type roletype, @Nullable String rolename, int location) {
         PUBLIC
     }
 
-    /// The role as an error message names it.
+    /// Returns the role as error messages show it.
     public String text() {
         return rolename != null ? rolename : roletype.name().toLowerCase(java.util.Locale.ROOT);
     }

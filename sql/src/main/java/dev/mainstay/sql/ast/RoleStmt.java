@@ -35,8 +35,8 @@ public sealed interface RoleStmt extends Statement {
         DEFAULTS
     }
 
-    /// GRANT and REVOKE of privileges; without `privileges` all of them. The objects of
-    /// ALL_IN_SCHEMA are schemas.
+    /// GRANT or REVOKE of privileges. An empty `privileges` means ALL. With ALL_IN_SCHEMA,
+    /// `objects` are schemas.
     record GrantStmt(
             boolean isGrant,
             GrantTargetType targtype,

@@ -5,8 +5,8 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements about the session, its transaction, cursors and settings, and those that look after
-/// the database.
+/// Statements about the session, its transaction, cursors and settings, and utility statements such
+/// as COPY, EXPLAIN and VACUUM.
 public sealed interface SessionStmt extends Statement {
 
     enum TransactionStmtKind {
@@ -36,15 +36,15 @@ public sealed interface SessionStmt extends Statement {
         VALUE,
         DEFAULT,
         CURRENT,
-        /// `name` is TRANSACTION or SESSION CHARACTERISTICS with `options`, or TRANSACTION SNAPSHOT
-        /// with one of `args`.
+        /// SET TRANSACTION or SET SESSION CHARACTERISTICS with `options`, or SET TRANSACTION
+        /// SNAPSHOT with one element in `args`. `name` has those keywords.
         MULTI,
         RESET,
         RESET_ALL
     }
 
-    /// SET and RESET. Special forms have become the variable that they set (`timezone`,
-    /// `client_encoding`, `session_authorization`, `role` …).
+    /// SET or RESET. The parser turns special syntax such as SET TIME ZONE into the name of the
+    /// setting (`timezone`, `client_encoding`, `session_authorization`, `role` …).
     ///
     /// @param args [Expression.AConst]s, or for TIME ZONE INTERVAL a [Expression.TypeCast]
     record VariableSetStmt(
@@ -89,7 +89,7 @@ public sealed interface SessionStmt extends Statement {
         RELATIVE
     }
 
-    /// FETCH, or with `ismove` MOVE; `howMany` is `Long.MAX_VALUE` for ALL.
+    /// FETCH, or MOVE if `ismove`. `howMany` is `Long.MAX_VALUE` for ALL.
     record FetchStmt(FetchDirection direction, long howMany, String portalname, boolean ismove)
             implements SessionStmt {}
 
@@ -110,7 +110,7 @@ public sealed interface SessionStmt extends Statement {
 
     record ExplainStmt(Statement query, List<DefElem> options) implements SessionStmt {}
 
-    /// VACUUM, or without `isVacuumcmd` ANALYZE.
+    /// VACUUM, or ANALYZE if `isVacuumcmd` is false.
     record VacuumStmt(List<DefElem> options, List<VacuumRelation> rels, boolean isVacuumcmd)
             implements SessionStmt {}
 
@@ -135,7 +135,7 @@ public sealed interface SessionStmt extends Statement {
 
     record DiscardStmt(DiscardMode target) implements SessionStmt {}
 
-    /// Without `constraints` ALL.
+    /// SET CONSTRAINTS. An empty `constraints` means ALL.
     record ConstraintsSetStmt(List<RangeVar> constraints, boolean deferred)
             implements SessionStmt {}
 
@@ -154,7 +154,7 @@ public sealed interface SessionStmt extends Statement {
         DATABASE
     }
 
-    /// An index or a table comes as `relation`, else as `name`.
+    /// REINDEX. `relation` names an index or a table, and `name` a schema or a database.
     record ReindexStmt(
             ReindexObjectType kind,
             @Nullable RangeVar relation,

@@ -9,7 +9,7 @@ public sealed interface Statement
                 SessionStmt,
                 Statement.UnsupportedStmt {
 
-    /// One that is known by its beginning and not carried out; `what` is PostgreSQL's command tag,
-    /// as `CREATE TRIGGER`.
+    /// A statement that we recognize by its first keywords but do not support. `what` is its
+    /// command tag in PostgreSQL.
     record UnsupportedStmt(String what) implements Statement {}
 }

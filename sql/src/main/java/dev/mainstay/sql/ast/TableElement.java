@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What stands between the parentheses of CREATE TABLE, and its parts.
+/// An element in the parentheses of CREATE TABLE: a column, a constraint or LIKE. The nested types
+/// are also used by other DDL.
 public sealed interface TableElement {
 
-    /// A column. `typeName` is null in `CREATE TABLE … OF type`; `rawDefault` is only set for ALTER
-    /// COLUMN … TYPE … USING, a default is one of the `constraints`.
+    /// A column definition. `typeName` is null in `CREATE TABLE … OF type`. A default is one of the
+    /// `constraints`; `rawDefault` holds only the USING expression of ALTER COLUMN … TYPE.
     record ColumnDef(
             String colname,
             @Nullable TypeName typeName,
@@ -38,14 +39,13 @@ public sealed interface TableElement {
         FOREIGN
     }
 
-    /// A constraint of a column or a table. DEFERRABLE and its like are folded into the constraint
-    /// that they follow.
+    /// A column or table constraint. The parser folds DEFERRABLE and similar clauses into the
+    /// `attributes` of the constraint before them.
     ///
-    /// @param rawExpr that of DEFAULT, CHECK and GENERATED
-    /// @param generatedWhen a ALWAYS, d BY DEFAULT, else 0
-    /// @param keys the columns of UNIQUE and PRIMARY KEY; empty in a column's own constraint
-    /// @param options the storage options, or those of an identity column's sequence
-    /// @param indexname that of USING INDEX
+    /// @param rawExpr the expression of DEFAULT, CHECK or GENERATED
+    /// @param keys the columns of UNIQUE or PRIMARY KEY; empty in a column constraint
+    /// @param options the storage parameters, or the options of an identity column's sequence
+    /// @param indexname the index of USING INDEX
     /// @param fk set for FOREIGN
     record Constraint(
             ConstrType contype,
@@ -87,7 +87,7 @@ public sealed interface TableElement {
         }
     }
 
-    /// What can be said behind a constraint.
+    /// The clauses that may follow a constraint.
     ///
     /// @param skipValidation NOT VALID
     record Attributes(
@@ -98,12 +98,10 @@ public sealed interface TableElement {
     /// An item of `EXCLUDE (element WITH operator)`.
     record Exclusion(IndexElem element, List<String> operator) {}
 
-    /// The reference of a foreign key.
+    /// The REFERENCES clause of a foreign key.
     ///
-    /// @param fkAttrs empty in a column's own constraint
-    /// @param pkAttrs empty where the primary key is meant
-    /// @param matchtype f full, p partial, s simple
-    /// @param updAction,delAction a NO ACTION, r RESTRICT, c CASCADE, n SET NULL, d SET DEFAULT
+    /// @param fkAttrs the referencing columns; empty in a column constraint
+    /// @param pkAttrs the referenced columns; empty for the primary key
     /// @param delSetCols the columns of `ON DELETE SET NULL (…)`
     record ForeignKey(
             RangeVar pktable,
@@ -128,7 +126,7 @@ public sealed interface TableElement {
 
     record TableLikeClause(RangeVar relation, Set<LikeOption> options) implements TableElement {}
 
-    /// A column or an expression of an index, or what ON CONFLICT infers one from.
+    /// A column or an expression in CREATE INDEX, or in the target of ON CONFLICT.
     record IndexElem(
             @Nullable String name,
             @Nullable Expression expr,
@@ -148,7 +146,7 @@ public sealed interface TableElement {
             List<String> opclass,
             int location) {}
 
-    /// FOR VALUES: h hash, l list, r range; `isDefault` for DEFAULT.
+    /// The bound of a partition: FOR VALUES, or DEFAULT.
     record PartitionBoundSpec(
             PartitionStrategy strategy,
             boolean isDefault,

@@ -13,10 +13,9 @@ public sealed interface TableRef {
 
     record Alias(String aliasname, List<String> colnames) {}
 
-    /// A table's name. Also stands where a statement names a relation that it makes.
+    /// The name of a relation, in FROM or in DDL.
     ///
-    /// @param inh descendants are meant too; false for ONLY
-    /// @param relpersistence p permanent, u unlogged, t temporary
+    /// @param inh false for ONLY, which excludes descendants
     record RangeVar(
             @Nullable String catalogname,
             @Nullable String schemaname,
@@ -32,7 +31,7 @@ public sealed interface TableRef {
                     catalogname, schemaname, relname, inh, persistence, alias, location);
         }
 
-        /// The name as error messages show it.
+        /// Returns the name as error messages show it.
         public String text() {
             var name = schemaname == null ? relname : schemaname + "." + relname;
             return catalogname == null ? name : catalogname + "." + name;
@@ -42,7 +41,7 @@ public sealed interface TableRef {
     record RangeSubselect(boolean lateral, SelectStmt subquery, @Nullable Alias alias)
             implements TableRef {}
 
-    /// Functions as tables. `coldeflist` is set for `f() AS t(a int, …)`.
+    /// One or more functions in FROM. `coldeflist` is set for `f() AS t(a int, …)`.
     record RangeFunction(
             boolean lateral,
             boolean ordinality,
@@ -52,7 +51,7 @@ public sealed interface TableRef {
             List<ColumnDef> coldeflist)
             implements TableRef {}
 
-    /// One function of `ROWS FROM (…)`, or the only one.
+    /// One function of a [RangeFunction].
     record RowsFromItem(Expression function, List<ColumnDef> coldeflist) {}
 
     /// `XMLTABLE(…)`

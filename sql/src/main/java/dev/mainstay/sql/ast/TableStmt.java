@@ -10,7 +10,7 @@ import dev.mainstay.sql.ast.TableRef.RangeVar;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Statements that make or change relations: tables, indexes, views, sequences.
+/// Statements that create or change relations: tables, indexes, views and sequences.
 public sealed interface TableStmt extends Statement {
 
     /// CREATE TABLE. `inhRelations` are the parents, or with a `partbound` the partitioned table.
@@ -37,8 +37,8 @@ public sealed interface TableStmt extends Statement {
             boolean ifNotExists)
             implements TableStmt {}
 
-    /// Also ALTER INDEX, VIEW, SEQUENCE … with the same actions, and for `objtype` TYPE those on a
-    /// composite type's attributes.
+    /// ALTER TABLE. It also represents ALTER INDEX, VIEW, SEQUENCE … with the same actions, and
+    /// ALTER TYPE on the attributes of a composite type.
     record AlterTableStmt(
             RangeVar relation, List<AlterTableCmd> cmds, ObjectType objtype, boolean missingOk)
             implements TableStmt {}
@@ -64,7 +64,7 @@ public sealed interface TableStmt extends Statement {
         CASCADED
     }
 
-    /// A recursive view has become a SELECT from a recursive common table expression.
+    /// CREATE VIEW. The parser turns a RECURSIVE view into a SELECT from a recursive WITH item.
     record ViewStmt(
             RangeVar view,
             List<String> aliases,
@@ -80,7 +80,10 @@ public sealed interface TableStmt extends Statement {
     record AlterSeqStmt(RangeVar sequence, List<DefElem> options, boolean missingOk)
             implements TableStmt {}
 
-    /// @param isEmpty the tables are known to have no rows, so readers need not be kept out
+    /// TRUNCATE.
+    ///
+    /// @param isEmpty true if the tables are known to have no rows, so that readers need not be
+    ///   locked out
     record TruncateStmt(
             List<RangeVar> relations, boolean restartSeqs, DropBehavior behavior, boolean isEmpty)
             implements TableStmt {}

@@ -2,12 +2,13 @@ package dev.mainstay.sql.ast;
 
 import java.util.List;
 
-/// A type as written. SQL's own names are translated already: `integer` is `pg_catalog.int4`.
+/// A type as written. The parser has translated SQL's standard names: `integer` is
+/// `pg_catalog.int4`.
 ///
 /// @param setof SETOF, or TABLE(…) as a function's result
-/// @param pctType `name%TYPE`: names a column
-/// @param typmods what stands in parentheses; for `interval` first the mask of its fields
-/// @param arrayBounds one a dimension, -1 where none is written
+/// @param pctType `name%TYPE`, where the name is that of a column
+/// @param typmods the modifiers in parentheses; for `interval` the mask of its fields comes first
+/// @param arrayBounds one bound for each dimension, -1 where none is written
 public record TypeName(
         List<String> names,
         boolean setof,

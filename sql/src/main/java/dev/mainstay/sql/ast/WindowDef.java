@@ -6,11 +6,11 @@ import dev.mainstay.sql.kind.FrameMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An item of WINDOW, or what follows OVER.
+/// A window definition in WINDOW or after OVER.
 ///
-/// @param name the name in WINDOW, or that of `OVER name`
-/// @param refname the window that this one builds on: `OVER (refname …)`
-/// @param frame null where none is written
+/// @param name the name in WINDOW or in `OVER name`
+/// @param refname the window that this window extends: `OVER (refname …)`
+/// @param frame null if no frame is written
 public record WindowDef(
         @Nullable String name,
         @Nullable String refname,
@@ -19,8 +19,8 @@ public record WindowDef(
         @Nullable Frame frame,
         int location) {
 
-    /// Which rows around the current one count. Offsets go with the `OFFSET_` bounds; without
-    /// BETWEEN only the start is written, and the current row is the end.
+    /// The frame clause. Only the `OFFSET_` bounds have offsets. Without BETWEEN, the frame ends at
+    /// the current row.
     public record Frame(
             FrameMode mode,
             FrameBound start,

@@ -1,8 +1,13 @@
-/// A statement as it was written: records that follow PostgreSQL's raw parse tree, node by node and
-/// field by field, so that its analysis rules can be followed too. Nothing is looked up yet.
+/// The syntax tree of a statement. The records follow PostgreSQL's raw parse tree (`parsenodes.h`)
+/// and keep its names, so that analysis can follow PostgreSQL's rules too. No name is resolved yet.
 ///
-/// A `location` is an offset in characters of the statement's text, from 0; -1 is none. Lists are
-/// empty, not null, where a clause is absent.
+/// Start at [Statement]. Its kinds are [PreparableStmt] (queries and DML), [TableStmt],
+/// [ObjectStmt], [RoleStmt] and [SessionStmt]. Queries consist of [Expression], [TableRef],
+/// [ResTarget], [SortBy] and [WindowDef]; DDL of [TableElement], [AlterTableCmd], [TypeName] and
+/// [DefElem]. [BlockStep] is the tree of PL/pgSQL. The other files are small enums and values.
+///
+/// A `location` is an offset in the statement's text, in characters from 0; -1 means unknown. The
+/// list of an absent clause is empty, not null.
 @NullMarked
 package dev.mainstay.sql.ast;
 

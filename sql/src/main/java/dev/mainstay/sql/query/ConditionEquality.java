@@ -5,13 +5,13 @@ import dev.mainstay.sql.type.PgRecord;
 import java.util.Objects;
 import java.util.stream.IntStream;
 
-/// Conditions that say the same.
+/// Compares conditions, ignoring differences that cannot change which rows match.
 public final class ConditionEquality {
 
     private ConditionEquality() {}
 
-    /// Whether they are equal but for the scale of constants that they compare with: `> 0.0` is `>
-    /// 0.00`.
+    /// Returns true if the conditions are equal, or differ only in the scale of the constants that
+    /// they compare with: `> 0.0` equals `> 0.00`.
     public static boolean areAlike(Expr one, Expr other) {
         if (one instanceof Expr.Bool left && other instanceof Expr.Bool right) {
             var these = left.arguments();
@@ -26,7 +26,7 @@ public final class ConditionEquality {
                         && one.equals(ExprTree.map(other, operand -> asIn(one, operand))));
     }
 
-    /// Not by an operator of users, which may look at the digits of a number.
+    /// Returns true for a built-in comparison. A user's operator could depend on a number's scale.
     private static boolean isComparison(Expr condition) {
         return switch (condition) {
             case Expr.OperatorCall call ->
@@ -38,8 +38,8 @@ public final class ConditionEquality {
         };
     }
 
-    /// A constant as `comparison` spells it, if that has an equal one. Rows can be compared by
-    /// their bytes.
+    /// Returns the constant of `comparison` that equals `operand`, or else `operand`. Row constants
+    /// are never replaced, because some operators compare rows by their bytes.
     private static Expr asIn(Expr comparison, Expr operand) {
         Expr[] spelled = {operand};
         if (operand instanceof Expr.Const given && !(given.value() instanceof PgRecord)) {

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An expression whose types are known. `type` is the result's oid, `typmod` -1 where there is
-/// none; `location` is the place in the statement's text, in characters from 1, 0 for none.
+/// An analyzed expression, whose types are known. `type` is the oid of the result type, and
+/// `typmod` is -1 if there is none. `location` is the position in the statement's text, in
+/// characters from 1; 0 means unknown.
 ///
 /// The planner replaces [Var] by [Slot], and [SubLink] by [SubPlan].
 public sealed interface Expr {
@@ -22,9 +23,9 @@ public sealed interface Expr {
         return 0;
     }
 
-    /// The typmod that all have, if all are of this type, else -1.
+    /// Returns the typmod that all expressions share, or -1 if they differ or any has another type.
     static int sharedTypmod(List<Expr> expressions, int type) {
-        // Each is asked once, and the others only if it matters: they may be nested.
+        // typmod() recurses, so call it at most once for each expression.
         int typmod = expressions.getFirst().type() == type ? expressions.getFirst().typmod() : -1;
         for (int i = 1; i < expressions.size() && typmod >= 0; i++) {
             var other = expressions.get(i);
@@ -51,18 +52,18 @@ public sealed interface Expr {
         }
     }
 
-    /// Column `attribute` of entry `entry` (from 1) of the range table `levelsUp` queries outwards.
-    /// Attribute 0 is the whole row; negative ones are system columns (-1 ctid, -2 xmin, -3 cmin,
-    /// -4 xmax, -5 cmax, -6 tableoid).
+    /// A column reference: column `attribute` of range table entry `entry` (from 1), in the query
+    /// `levelsUp` levels further out. Attribute 0 is the whole row; negative attributes are system
+    /// columns (-1 ctid, -2 xmin, -3 cmin, -4 xmax, -5 cmax, -6 tableoid).
     record Var(int entry, int attribute, int type, int typmod, int levelsUp, int location)
             implements Expr {}
 
-    /// `$number` of the statement (`isExecution` false), or a value that a plan hands to a plan
-    /// below it.
+    /// The statement's parameter `$number`; or, with `isExecution`, a value that a plan passes to a
+    /// plan below it (PostgreSQL's `PARAM_EXEC`).
     record Param(int number, boolean isExecution, int type, int typmod, int location)
             implements Expr {}
 
-    /// How a function call was written, for showing it again.
+    /// How a call or a cast was written, so that it can be deparsed the same way.
     enum Form {
         CALL,
         EXPLICIT_CAST,
@@ -70,7 +71,9 @@ public sealed interface Expr {
         SQL_SYNTAX
     }
 
-    /// @param isVolatile whether it may give another value each time within one statement
+    /// A function call, or a cast that calls a function.
+    ///
+    /// @param isVolatile whether the result may change from call to call within one statement
     record FunctionCall(
             int function,
             int type,
@@ -83,15 +86,14 @@ public sealed interface Expr {
             int location)
             implements Expr {
 
-        /// Of a function that gives one value, the same for the same arguments.
+        /// Creates a call of a function that is neither volatile, variadic nor set-returning.
         public FunctionCall(
                 int function, int type, int typmod, Form form, List<Expr> arguments, int location) {
             this(function, type, typmod, false, false, false, form, arguments, location);
         }
     }
 
-    /// An operator: one argument for a prefix one, else two. `kind` n ordinary, d IS DISTINCT FROM,
-    /// i NULLIF: those take the equality operator.
+    /// An operator call: one argument for a prefix operator, else two.
     record OperatorCall(
             OperatorForm kind,
             int operator,
@@ -106,7 +108,7 @@ public sealed interface Expr {
         }
     }
 
-    /// `scalar operator ANY (array)`, with `isAll` ALL.
+    /// `scalar operator ANY (array)`, or `ALL (array)` if `isAll`.
     record ScalarArrayCall(
             int operator, int function, boolean isAll, Expr scalar, Expr array, int location)
             implements Expr {
@@ -131,12 +133,12 @@ public sealed interface Expr {
 
     enum SubLinkKind {
         EXISTS,
-        /// `row operator ANY (select)`, as IN.
+        /// `row operator ANY (select)`, which includes IN.
         ANY,
         ALL,
         /// `row operator (select)`.
         ROW_COMPARE,
-        /// One value.
+        /// A scalar subquery.
         EXPR,
         ARRAY,
         /// ARRAY of a subquery whose column is an array, which adds a dimension; only in plans.
@@ -145,16 +147,16 @@ public sealed interface Expr {
         CTE
     }
 
-    /// `test` compares [Param]s with `isExecution` and negative numbers (-1 is the first column of
-    /// the subquery) with the left-hand side.
+    /// A subquery in an expression. `test` compares the left-hand side with the subquery's columns,
+    /// which appear in `test` as execution [Param]s with negative numbers: -1 is the first column.
     record SubLink(
             SubLinkKind kind, @Nullable Expr test, Query query, int type, int typmod, int location)
             implements Expr {}
 
-    /// An aggregate's call. With `levelsUp` > 0 it belongs to an outer query.
+    /// An aggregate call. With `levelsUp` > 0 the aggregate belongs to an outer query.
     ///
     /// @param direct the direct arguments of an ordered-set aggregate
-    /// @param isStar `count(*)`
+    /// @param isStar true for `count(*)`
     record AggregateCall(
             int function,
             int type,
@@ -193,7 +195,8 @@ public sealed interface Expr {
         }
     }
 
-    /// A window function's call, or an aggregate's as one; `window` counts [Query#windows] from 0.
+    /// A call with OVER, of a window function or an aggregate. `window` is an index into
+    /// [Query#windows].
     record WindowCall(
             int function,
             int type,
@@ -205,7 +208,7 @@ public sealed interface Expr {
             int location)
             implements Expr {}
 
-    /// CASE; with `operand` each condition compares a [CaseValue] with it.
+    /// CASE. If there is an `operand`, a [CaseValue] stands for the operand in each condition.
     record Case(
             @Nullable Expr operand,
             List<When> whens,
@@ -226,9 +229,10 @@ public sealed interface Expr {
 
     record When(Expr condition, Expr result) {}
 
-    /// The operand of the CASE around it.
+    /// A placeholder for the operand of the enclosing CASE (PostgreSQL's `CaseTestExpr`).
     ///
-    /// @param isDomainValue whether it is the VALUE of a domain's check, which a CASE does not hide
+    /// @param isDomainValue true for the VALUE of a domain's check, which an inner CASE does not
+    ///   hide
     record CaseValue(int type, int typmod, boolean isDomainValue) implements Expr {
 
         public CaseValue(int type, int typmod) {
@@ -272,11 +276,11 @@ public sealed interface Expr {
     record ArrayOf(int type, int elementType, boolean isNested, List<Expr> elements, int location)
             implements Expr {}
 
-    /// ROW(…), of type record or a composite one.
+    /// ROW(…), of type `record` or of a composite type.
     record Row(int type, List<Expr> fields, List<String> names, int location) implements Expr {}
 
-    /// `(a, b) < (c, d)`: an operator a column; `kind` l <, m <=, g >=, h >; = and <> become
-    /// [Bool].
+    /// An ordered row comparison such as `(a, b) < (c, d)`, with one operator for each column. Row
+    /// comparisons with `=` and `<>` become a [Bool] instead.
     record RowCompare(
             RowCompareKind kind, List<Integer> operators, List<Expr> left, List<Expr> right)
             implements Expr {
@@ -286,8 +290,8 @@ public sealed interface Expr {
         }
     }
 
-    /// `a[1]`, `a[1:2]`, `j['x']`. With `value` it is an assignment to that place, whose result is
-    /// the whole new container. A null bound of a slice is left out.
+    /// `a[1]`, `a[1:2]` or `j['x']`. With `value` it is an assignment to the element or slice, and
+    /// the result is the whole new container. An omitted bound of a slice is null.
     record Subscript(
             Expr container,
             List<@Nullable Expr> upper,
@@ -306,11 +310,10 @@ public sealed interface Expr {
     record FieldStore(Expr row, List<Expr> values, List<Integer> attributes, int type)
             implements Expr {}
 
-    /// The same value under another type.
+    /// A cast that changes the type and keeps the value (PostgreSQL's `RelabelType`).
     record Relabel(Expr argument, int type, int typmod, Form form, int location) implements Expr {}
 
-    /// COLLATE, as it was written. There is only one order of texts, so it matters to readers
-    /// alone.
+    /// COLLATE. All collations sort alike, so the node is kept only to be deparsed.
     record Collate(Expr argument, String collation, int location) implements Expr {
         @Override
         public int type() {
@@ -323,19 +326,19 @@ public sealed interface Expr {
         }
     }
 
-    /// By text output and input.
+    /// A cast through the text form of the value (PostgreSQL's `CoerceViaIO`).
     record CoerceViaText(Expr argument, int type, int typmod, Form form, int location)
             implements Expr {}
 
-    /// Each element by `element`, in which [CaseValue] stands for the element.
+    /// A cast of an array that applies `element` to each element, for which a [CaseValue] stands.
     record CoerceArray(Expr argument, Expr element, int type, int typmod, Form form, int location)
             implements Expr {}
 
-    /// Checks a domain's constraints.
+    /// A cast to a domain, which checks the domain's constraints.
     record CoerceToDomain(Expr argument, int type, int typmod, Form form, int location)
             implements Expr {}
 
-    /// `current_date`, `current_user` and their like; `name` as written, in lower case.
+    /// `current_date`, `current_user` or a similar keyword; `name` is in lower case.
     record SqlValue(String name, int type, int typmod, int location) implements Expr {}
 
     /// The next value of the sequence behind an identity column.
@@ -344,12 +347,14 @@ public sealed interface Expr {
     /// DEFAULT in VALUES or SET; the analyzer replaces it by the column's default.
     record Default(int type, int typmod, int location) implements Expr {}
 
-    /// Plans only: column `column` (from 0) of the row of input `input`: 0 left or only, 1 right.
+    /// In plans only: a column (from 0) of an input row. `input` is 0 for the left or only input,
+    /// and 1 for the right input.
     record Slot(int input, int column, int type, int typmod) implements Expr {}
 
-    /// Plans only: runs plan `plan` of the statement, with `parameters` set before. The result is
-    /// cached as long as they stay the same; with `isVolatile` only if there are none. `isHashed`:
-    /// ANY by a hash table of the first run.
+    /// In plans only: sets `parameters` to `arguments`, and runs the statement's subplan number
+    /// `plan`. The result is cached while the arguments stay the same; a volatile subplan is cached
+    /// only if it has no parameters. With `isHashed`, ANY probes a hash table that the first run
+    /// fills.
     record SubPlan(
             SubLinkKind kind,
             @Nullable Expr test,

@@ -8,13 +8,14 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Walks and rebuilds expressions, one level at a time: what is done to each node decides whether
-/// to go deeper. The query inside a [Expr.SubLink] is not entered.
+/// Walks and rebuilds expressions one level at a time, like PostgreSQL's `expression_tree_walker`
+/// and `expression_tree_mutator`: the callback decides whether to recurse. No method enters the
+/// query of an [Expr.SubLink].
 public final class ExprTree {
 
     private ExprTree() {}
 
-    /// Whether `expression` or anything below it, subqueries left out, is what `test` looks for.
+    /// Returns true if `test` accepts the expression or any node below it, outside of subqueries.
     public static boolean contains(Expr expression, Predicate<Expr> test) {
         if (test.test(expression)) {
             return true;
@@ -30,7 +31,7 @@ public final class ExprTree {
         return found[0];
     }
 
-    /// Shows the direct children in their order.
+    /// Passes the direct children to the consumer, in order.
     public static void each(Expr expression, Consumer<Expr> to) {
         Interrupts.check();
         switch (expression) {
@@ -128,7 +129,7 @@ public final class ExprTree {
         }
     }
 
-    /// The same node with its direct children replaced by what `by` makes of them.
+    /// Returns a copy of the node in which `by` has been applied to each direct child.
     public static Expr map(Expr expression, UnaryOperator<Expr> by) {
         Interrupts.check();
         return switch (expression) {
@@ -238,7 +239,7 @@ public final class ExprTree {
         };
     }
 
-    /// Nodes with one child that matters.
+    /// Maps the tests, casts and other nodes that wrap one argument.
     private static Expr wrapper(Expr expression, UnaryOperator<Expr> by) {
         return switch (expression) {
             case Expr.NullTest e ->

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.query;
 
-/// Moves queries further in: what they refer to outside of themselves is then further out.
+/// Adjusts outer references when a query or an expression is nested more deeply, like PostgreSQL's
+/// `IncrementVarSublevelsUp`.
 public final class LevelShift {
 
     private final int by;
@@ -9,24 +10,24 @@ public final class LevelShift {
         this.by = by;
     }
 
-    /// Raises each reference that leaves `query`, in place.
+    /// Adds `by` to `levelsUp` of each reference that points outside `query`, in place.
     public static void raise(Query query, int by) {
         new LevelShift(by).raiseAbove(query, 0);
     }
 
-    /// The same expression `by` queries further in.
+    /// Returns the expression as it must read in a subquery `by` levels further in.
     public static Expr raise(Expr expression, int by) {
         return by == 0 ? expression : new LevelShift(by).raise(expression, 0, true);
     }
 
-    /// @param depth how many queries were entered since the one that moves
+    /// @param depth how many levels `query` lies below the query that moves
     private void raiseAbove(Query query, int depth) {
         QueryTree.rewrite(query, expression -> raise(expression, depth, false));
         query.range.replaceAll(entry -> raise(entry, depth));
         QueryTree.eachSubquery(query, inner -> raiseAbove(inner, depth + 1));
     }
 
-    /// @param isIncluding whether references to the moving query itself are raised too
+    /// @param isIncluding whether references to the moving query's own level are raised too
     private Expr raise(Expr expression, int depth, boolean isIncluding) {
         int limit = isIncluding ? depth : depth + 1;
         var inner = ExprTree.map(expression, child -> raise(child, depth, isIncluding));
@@ -55,7 +56,8 @@ public final class LevelShift {
             case Expr.Grouping e when e.levelsUp() >= limit ->
                     new Expr.Grouping(e.arguments(), e.levelsUp() + by, e.location());
             case Expr.SubLink e -> {
-                // An expression that moves counts as the query around its subqueries.
+                // In a moving expression, references from a subquery to the expression's level move
+                // too.
                 raiseAbove(e.query(), isIncluding ? depth : depth + 1);
                 yield inner;
             }

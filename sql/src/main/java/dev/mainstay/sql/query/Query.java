@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One SELECT, INSERT, UPDATE or DELETE, as PostgreSQL's `Query`: a range table, a tree of joins
-/// over it, and expressions that refer to it. Filled by the analyzer on one thread, then only read;
-/// the planner works on copies.
+/// One analyzed SELECT, INSERT, UPDATE, DELETE or MERGE, like PostgreSQL's `Query`: a range table,
+/// a join tree over it, and expressions that refer to it. The analyzer fills a query on one thread.
+/// Afterwards it is only read; the planner works on copies.
 public final class Query {
 
     public enum Command {
@@ -28,7 +28,7 @@ public final class Query {
 
     public Command command = Command.SELECT;
 
-    /// Entries are referred to by their place, counted from 1.
+    /// The range table. Entries are referred to by their index, counted from 1.
     public final List<RangeEntry> range = new ArrayList<>();
 
     /// FROM; more than one item is a cross join.
@@ -36,8 +36,8 @@ public final class Query {
 
     public @Nullable Expr where;
 
-    /// The result's columns, then the junk ones that ORDER BY and the like need. For INSERT and
-    /// UPDATE: `attribute` says which column is written.
+    /// The result columns, followed by the junk columns that ORDER BY and other clauses need. For
+    /// INSERT and UPDATE: the new column values.
     public List<Target> targets = new ArrayList<>();
 
     public final List<Cte> ctes = new ArrayList<>();
@@ -46,14 +46,13 @@ public final class Query {
     /// Clauses refer to targets by [Target#group], a number from 1.
     public List<GroupClause> groupBy = new ArrayList<>();
 
-    /// GROUP BY's grouping sets, each a list of group numbers; empty when there is only one,
-    /// `groupBy`.
+    /// The grouping sets, each a list of group numbers; empty for a plain GROUP BY.
     public List<List<Integer>> groupingSets = new ArrayList<>();
 
     public @Nullable Expr having;
 
-    /// Primary keys by which columns outside of GROUP BY follow from those in it: without them the
-    /// query would be wrong.
+    /// The oids of primary keys on which ungrouped columns functionally depend. The query is valid
+    /// only while these constraints exist.
     public final Set<Integer> constraints = new LinkedHashSet<>();
 
     public final List<Window> windows = new ArrayList<>();
@@ -65,8 +64,8 @@ public final class Query {
     public boolean isWithTies;
     public final List<RowMark> rowMarks = new ArrayList<>();
 
-    /// UNION and its like over subqueries of the range table; then `from` is empty and `targets`
-    /// show the leftmost one's columns.
+    /// A tree of UNION, INTERSECT and EXCEPT over subqueries in the range table. If it is set,
+    /// `from` is empty and `targets` refer to the columns of the leftmost subquery.
     public @Nullable SetOperation setOperation;
 
     public boolean hasAggregates;
@@ -74,44 +73,46 @@ public final class Query {
     public boolean hasSetReturning;
     public boolean hasSubLinks;
 
-    /// The entry that INSERT, UPDATE or DELETE writes, or 0.
+    /// The index of the range table entry that the statement writes, or 0.
     public int resultEntry;
 
-    /// Columns to which INSERT or UPDATE itself gives a value; others get their defaults.
+    /// The columns that INSERT or UPDATE assigns explicitly, without those that only get defaults.
     public final Set<Integer> writtenColumns = new LinkedHashSet<>();
 
-    /// Columns that ON CONFLICT looks at to find the row that is there.
+    /// The columns that ON CONFLICT reads to find a conflicting row.
     public final Set<Integer> arbiterColumns = new LinkedHashSet<>();
 
-    /// The view that the statement names where the written table stands below it, or 0.
+    /// The oid of the updatable view through which the statement writes its table, or 0.
     public int writtenView;
 
-    /// A view between the written one and the table.
+    /// A view between [#writtenView] and the table.
     ///
-    /// @param columns its column for each of the table's that it shows
+    /// @param columns maps the table's column numbers to the view's
     public record InnerView(int view, Map<Integer, Integer> columns) {}
 
-    /// Views between that one and the table, from the outside in.
+    /// The views between [#writtenView] and the table, outermost first.
     public final List<InnerView> innerViews = new ArrayList<>();
 
-    /// What a view wants of each row that is written through it: WITH CHECK OPTION.
+    /// The condition that a view's WITH CHECK OPTION puts on each row written through the view.
     public record ViewCheck(String view, Expr condition) {}
 
-    /// Over columns of the written entry; those of inner views come first.
+    /// The checks, over columns of the written entry. Checks of inner views come first.
     public final List<ViewCheck> viewChecks = new ArrayList<>();
 
-    /// The view's columns by those of the table.
+    /// Maps the table's column numbers to the column numbers of [#writtenView].
     public final Map<Integer, Integer> viewColumns = new HashMap<>();
 
     public List<Target> returning = new ArrayList<>();
     public @Nullable OnConflict onConflict;
 
-    /// WHEN … THEN of MERGE, in their order. FROM joins the source with the written table.
+    /// The WHEN clauses of MERGE, in order. `from` joins the source with the written table.
     public List<MergeAction> mergeActions = new ArrayList<>();
 
-    /// @param group what clauses call it, or 0
+    /// An entry of the target list (PostgreSQL's `TargetEntry`).
+    ///
+    /// @param group the number by which a [GroupClause] refers to this target, or 0
     /// @param attribute the column that INSERT or UPDATE writes, or 0
-    /// @param sourceTable,sourceColumn where a plain column comes from, for RowDescription, or 0
+    /// @param sourceTable,sourceColumn the origin of a plain column, for RowDescription, or 0
     public record Target(
             Expr expression,
             String name,
@@ -121,7 +122,7 @@ public final class Query {
             int sourceTable,
             int sourceColumn) {
 
-        /// The same with another expression.
+        /// Returns this target with another expression.
         public Target with(Expr other) {
             return new Target(other, name, group, isJunk, attribute, sourceTable, sourceColumn);
         }
@@ -140,8 +141,7 @@ public final class Query {
 
         record Entry(int entry) implements FromItem {}
 
-        /// `entry` is the join's own place in the range table, or 0. Its columns are those of
-        /// [RangeEntry.Join].
+        /// A join. `entry` is the index of its [RangeEntry.Join] in the range table, or 0.
         record Join(
                 JoinKind kind, FromItem left, FromItem right, @Nullable Expr condition, int entry)
                 implements FromItem {}
@@ -152,11 +152,11 @@ public final class Query {
         LEFT,
         RIGHT,
         FULL,
-        /// Plans only: rows of the left that have a partner.
+        /// In plans only: the left rows that have a match.
         SEMI,
-        /// Plans only: as SEMI, with the columns of the first partner.
+        /// In plans only: like SEMI, but with the columns of the first matching row.
         SEMI_WITH_PARTNER,
-        /// Plans only: rows of the left that have none.
+        /// In plans only: the left rows that have no match.
         ANTI
     }
 
@@ -171,8 +171,9 @@ public final class Query {
 
     /// A window with its frame.
     ///
-    /// @param base the window that this one was said to build on; its clauses are here too
-    /// @param isBetween the frame was written with both of its ends
+    /// @param base the name of the window that this window extends; the clauses of the base are
+    ///   copied here
+    /// @param isBetween true if the frame was written with BETWEEN
     public record Window(
             @Nullable String name,
             List<GroupClause> partitionBy,
@@ -187,7 +188,7 @@ public final class Query {
             @Nullable String base,
             boolean isBetween) {}
 
-    /// FOR UPDATE and its like.
+    /// A locking clause such as FOR UPDATE, applied to one range table entry.
     public record RowMark(
             int entry, LockStrength strength, LockWaitPolicy waiting, boolean isPushedDown) {}
 
@@ -195,7 +196,8 @@ public final class Query {
 
         record Leaf(int entry) implements SetOperation {}
 
-        /// `groups` say how rows are compared, one a column.
+        /// One set operation. `groups` has the comparison operators of each column; UNION ALL has
+        /// none.
         record Node(
                 SetOperator kind,
                 boolean isAll,
@@ -207,19 +209,20 @@ public final class Query {
                 implements SetOperation {}
     }
 
-    /// What MERGE does with a row of its source that has a partner in the table, or has none:
-    /// INSERT, UPDATE or DELETE, or nothing (SELECT). The first one counts whose condition holds.
+    /// A WHEN [NOT] MATCHED clause of MERGE. The command SELECT stands for DO NOTHING. For each
+    /// source row, the first clause whose condition holds applies.
     public record MergeAction(
             boolean isMatched, Command command, @Nullable Expr condition, List<Target> targets) {}
 
-    /// What ON CONFLICT says of its arbiters besides their plain columns. All columns in it are
-    /// those of the target table.
+    /// The index expressions and the predicate in the target of ON CONFLICT, without its plain
+    /// columns. They refer only to the written table.
     public record Inference(List<Expr> expressions, @Nullable Expr where) {}
 
-    /// ON CONFLICT. Assignments see the existing row as the result entry and the proposed one as
+    /// ON CONFLICT. Assignments see the existing row as the result entry, and the proposed row as
     /// `excludedEntry`.
     ///
-    /// @param indexes the candidates for `inference`; without that the arbiters, or none for any
+    /// @param indexes with `inference`, the candidate indexes; without it, the arbiter indexes,
+    ///   where an empty list means all unique indexes
     public record OnConflict(
             boolean isUpdate,
             List<Integer> indexes,

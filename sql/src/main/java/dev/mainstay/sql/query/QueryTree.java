@@ -6,12 +6,12 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Walks a [Query]: its own expressions, and the queries inside.
+/// Walks and rewrites the expressions and subqueries of a [Query].
 public final class QueryTree {
 
     private QueryTree() {}
 
-    /// Shows each expression that belongs to this level, at its top.
+    /// Passes the root of each expression of this query level to the consumer.
     public static void each(Query query, Consumer<Expr> to) {
         eachButJoins(query, to);
         for (var entry : query.range) {
@@ -21,7 +21,7 @@ public final class QueryTree {
         }
     }
 
-    /// As [#each], without what the columns of joins stand for.
+    /// Does the same as [#each], but skips the expressions behind the columns of joins.
     public static void eachButJoins(Query query, Consumer<Expr> to) {
         query.targets.forEach(target -> to.accept(target.expression()));
         query.returning.forEach(target -> to.accept(target.expression()));
@@ -69,7 +69,7 @@ public final class QueryTree {
         }
     }
 
-    /// Shows the queries in FROM and WITH; not those in expressions.
+    /// Passes the subqueries in FROM and WITH to the consumer, but no subqueries in expressions.
     public static void eachSubquery(Query query, Consumer<Query> to) {
         for (var entry : query.range) {
             if (entry instanceof RangeEntry.Subquery subquery) {
@@ -79,7 +79,7 @@ public final class QueryTree {
         query.ctes.forEach(cte -> to.accept(cte.query()));
     }
 
-    /// Replaces each expression of this level, in place, by what `by` makes of it.
+    /// Applies `by` to each expression of this query level, in place.
     public static void rewrite(Query query, UnaryOperator<Expr> by) {
         query.targets.replaceAll(target -> target.with(by.apply(target.expression())));
         query.returning.replaceAll(target -> target.with(by.apply(target.expression())));

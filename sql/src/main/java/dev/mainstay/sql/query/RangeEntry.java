@@ -2,8 +2,8 @@ package dev.mainstay.sql.query;
 
 import java.util.List;
 
-/// What a name in FROM stands for. `columns` are visible names by attribute number from 1; a
-/// dropped column has the empty name.
+/// An entry of the range table (PostgreSQL's `RangeTblEntry`). `columns` has the column names in
+/// attribute order; a dropped column has the empty name.
 public sealed interface RangeEntry {
 
     String alias();
@@ -14,7 +14,7 @@ public sealed interface RangeEntry {
 
     List<Integer> typmods();
 
-    /// Whether columns can be found by their unqualified names; false for OLD, NEW and EXCLUDED.
+    /// Returns false for OLD, NEW and EXCLUDED, whose columns need a qualified name.
     default boolean isInFrom() {
         return true;
     }
@@ -41,8 +41,9 @@ public sealed interface RangeEntry {
             List<Integer> typmods)
             implements RangeEntry {}
 
-    /// A join's columns, each an expression over its inputs (merged ones of USING are COALESCE in a
-    /// full join). Vars may refer to it; the planner replaces them by `expressions`.
+    /// A join. Each column is an expression over the join's inputs; in a full join, a column that
+    /// USING merges is a COALESCE. Vars may refer to these columns, and the planner replaces such
+    /// Vars by `expressions`.
     record Join(
             Query.JoinKind kind,
             String alias,
@@ -53,7 +54,7 @@ public sealed interface RangeEntry {
             int mergedColumns)
             implements RangeEntry {}
 
-    /// Functions side by side (ROWS FROM); each gives `widths` columns.
+    /// One function in FROM, or several with ROWS FROM. `widths` has each call's number of columns.
     record Function(
             List<Expr> calls,
             List<Integer> widths,
@@ -74,7 +75,8 @@ public sealed interface RangeEntry {
             List<Integer> typmods)
             implements RangeEntry {}
 
-    /// A reference to a [Query.Cte] `levelsUp` queries outwards; `isSelf` inside its own recursion.
+    /// A reference to a [Query.Cte] of the query `levelsUp` levels further out. `isSelf` marks the
+    /// recursive reference.
     record CteReference(
             String name,
             int levelsUp,

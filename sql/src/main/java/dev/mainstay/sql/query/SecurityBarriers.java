@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Views with `security_barrier`: nothing that could tell of a row, by an error or otherwise, sees
-/// it before the view has let it through.
+/// Enforces `security_barrier` views: a condition that could leak a row, by an error or otherwise,
+/// is evaluated only after the view's own conditions have accepted the row.
 public final class SecurityBarriers {
 
     public static final String OPTION = "security_barrier";
 
     private SecurityBarriers() {}
 
-    /// Read when the first such view is.
+    /// Loads the oids of the leakproof functions on first use.
     private static final class Leakproof {
         static final Set<Integer> FUNCTIONS =
                 Seed.of("pg_proc").rows().stream()
@@ -24,7 +24,7 @@ public final class SecurityBarriers {
                         .collect(Collectors.toUnmodifiableSet());
     }
 
-    /// Whether a condition may see rows that the view hides.
+    /// Returns true if the condition is leakproof, and so may run on rows that the view hides.
     public static boolean mayPass(Expr condition) {
         return !ExprTree.contains(
                 condition,
@@ -45,8 +45,9 @@ public final class SecurityBarriers {
         };
     }
 
-    /// The conditions of a view and one more, in whatever order they are asked. What may pass stays
-    /// apart, for indexes.
+    /// Combines a view's conditions with an outer condition into a list that is safe in any order
+    /// of evaluation. A CASE guards whatever could leak; leakproof conditions also stay separate,
+    /// so that indexes can use them.
     public static List<Expr> behind(List<Expr> ofView, Expr condition) {
         var all = new ArrayList<>(ofView);
         if (ofView.isEmpty() || mayPass(condition)) {

@@ -2,12 +2,13 @@ package dev.mainstay.sql.query;
 
 import java.util.Set;
 
-/// What a query does with one table or view, which its user must be allowed to.
+/// The privileges and the lock that a query needs on one table or view.
 ///
-/// @param asOwnerOf the view whose owner's rights count instead of the user's own, or 0
-/// @param privileges letters as in grants: r read, a insert, w update, d delete
-/// @param read columns by number, 0 for the whole row; with `r` alone some column is enough
-/// @param written columns that INSERT or UPDATE gives a value
+/// @param asOwnerOf the view whose owner's privileges are checked instead of the user's, or 0
+/// @param privileges the letters of an `aclitem`: r SELECT, a INSERT, w UPDATE, d DELETE
+/// @param read the numbers of the columns read, 0 for the whole row; if there are none, SELECT on
+///   any column is enough
+/// @param written the columns that INSERT or UPDATE assigns
 public record TableUse(
         int relation,
         int asOwnerOf,
@@ -15,7 +16,7 @@ public record TableUse(
         String privileges,
         Set<Integer> read,
         Set<Integer> written) {
-    /// What decides the mode of the table's lock.
+    /// The kind of access, which decides the mode of the table lock.
     public enum Purpose {
         READ,
         LOCK_ROWS,

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
-/// Finds out which tables, views and columns a query reads and writes, for whoever checks rights.
+/// Collects the tables, views and columns that a query reads and writes, for privilege checks.
 public final class TableUses {
 
-    /// One query while it is walked, with the columns that were met of each of its entries.
+    /// One query level during the walk, with the columns read so far of each range table entry.
     private static final class Level {
 
         private final Query query;
@@ -20,7 +20,8 @@ public final class TableUses {
         private final List<Set<Integer>> read = new ArrayList<>();
         private final Set<String> usedCtes = new HashSet<>();
 
-        /// Columns of the written table that the statement itself names, not a view's condition.
+        /// The columns of the written table that the statement itself names, outside a view's
+        /// condition.
         private final Set<Integer> named = new HashSet<>();
 
         private Level(Query query, int asOwnerOf) {
@@ -30,19 +31,19 @@ public final class TableUses {
         }
     }
 
-    /// The innermost first.
+    /// The enclosing query levels, innermost first.
     private final Deque<Level> levels = new ArrayDeque<>();
 
     private final List<TableUse> found = new ArrayList<>();
 
-    /// Views whose reader needs the privileges himself.
+    /// Accepts the oids of `security_invoker` views.
     private final IntPredicate isInvoked;
 
     private TableUses(IntPredicate isInvoked) {
         this.isInvoked = isInvoked;
     }
 
-    /// @param isInvoked whether a view, by its oid, is read with the rights of who reads it
+    /// @param isInvoked tests whether the view with an oid has `security_invoker`
     public static List<TableUse> of(Query query, IntPredicate isInvoked) {
         var accesses = new TableUses(isInvoked);
         accesses.visit(query, 0);
@@ -52,7 +53,7 @@ public final class TableUses {
     private void visit(Query query, int asOwnerOf) {
         var level = new Level(query, asOwnerOf);
         levels.push(level);
-        // Only those columns of joins count that somebody asks for.
+        // A column of a join counts as read only if the query refers to it.
         QueryTree.eachButJoins(query, this::visit);
         for (var entry : query.range) {
             if (entry instanceof RangeEntry.Subquery subquery) {
@@ -61,7 +62,8 @@ public final class TableUses {
                 up(cte.levelsUp()).usedCtes.add(cte.name());
             }
         }
-        // Later ones may use those before them. What nobody uses is not run, unless it writes.
+        // In reverse, since a WITH item may use earlier ones. An unused item runs only if it
+        // writes.
         for (var cte : query.ctes.reversed()) {
             if (cte.query().command != Query.Command.SELECT
                     || level.usedCtes.contains(cte.name())) {
@@ -78,7 +80,7 @@ public final class TableUses {
         }
     }
 
-    /// Whose rights count behind a view: the owner's, or those of whoever runs the statement.
+    /// Returns `asOwnerOf` for the relations below `view`: 0 if the view has `security_invoker`.
     private int through(int view, int asOwnerOf) {
         return view == 0 ? asOwnerOf : isInvoked.test(view) ? 0 : view;
     }
@@ -116,7 +118,7 @@ public final class TableUses {
         var conflict = query.onConflict;
         boolean isUpsert = conflict != null && conflict.isUpdate();
         if (conflict != null) {
-            // What is looked at to find a conflict, and of the proposed row, is read.
+            // The arbiter columns, and the columns used through EXCLUDED, count as read.
             read.addAll(query.arbiterColumns);
             if (conflict.excludedEntry() != 0) {
                 read.addAll(level.read.get(conflict.excludedEntry() - 1));

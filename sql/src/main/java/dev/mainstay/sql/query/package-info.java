@@ -1,6 +1,8 @@
-/// A statement after analysis: names, types, operators and functions are resolved to oids, casts
-/// are explicit. Built and named after PostgreSQL's own `Query` and expression nodes, so that its
-/// rules can be followed node by node. Immutable but for [Query], which its analyzer fills.
+/// A statement after analysis: names, types, operators and functions are resolved to oids, and
+/// casts are explicit. The nodes follow PostgreSQL's `Query` and expression nodes. All are
+/// immutable except [Query], which the analyzer fills.
+///
+/// Start at [Query], [RangeEntry] and [Expr]. [QueryTree] and [ExprTree] walk and rewrite them.
 @NullMarked
 package dev.mainstay.sql.query;
 
