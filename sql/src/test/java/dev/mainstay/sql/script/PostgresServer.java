@@ -10,8 +10,9 @@ final class PostgresServer implements Server {
     /// has run, the session that is about to fail looks blocked too.
     private static final String IS_BLOCKED =
             """
-            select from pg_locks where pid = %s and cardinality(pg_blocking_pids(pid)) > 0
+            select from pg_locks where cardinality(pg_blocking_pids(pid)) > 0
             and waitstart < clock_timestamp() - 10 * current_setting('deadlock_timeout')::interval
+            and pid =
             """;
 
     private static final String DROP_ROLES =
@@ -55,7 +56,7 @@ final class PostgresServer implements Server {
 
             @Override
             public boolean isBlocked() {
-                return !observer.ask(IS_BLOCKED.formatted(pid)).equals("SELECT 0\n");
+                return !observer.ask(IS_BLOCKED + pid).equals("SELECT 0\n");
             }
 
             @Override
