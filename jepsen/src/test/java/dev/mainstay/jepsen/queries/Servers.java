@@ -91,6 +91,11 @@ final class Servers implements AutoCloseable {
             return Verdict.BOTH_FAILED;
         }
 
+        // PostgreSQL folds a constant CASE in an index, but not in ON CONFLICT, and so misses the
+        // index.
+        if (theirs.equals("42P10") && statement.text().matches("(?s).* on conflict .*case .*")) {
+            return Verdict.OPEN;
+        }
         if (ours.equals("57014") || OWN_LIMITS_OF_POSTGRES.contains(theirs)) {
             return Verdict.OPEN;
         }

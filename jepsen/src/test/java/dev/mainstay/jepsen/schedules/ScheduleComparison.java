@@ -6,6 +6,7 @@ import dev.mainstay.jepsen.schedules.StepTiming.StepId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +44,9 @@ final class ScheduleComparison {
 
     /// The sessions whose delayed steps PostgreSQL has yet to get, in the order of those steps.
     private final List<Character> heldBack = new ArrayList<>();
+
+    /// The sessions that have released a savepoint in their current transaction.
+    private final Set<Character> hasReleased = new HashSet<>();
 
     private int comparedSteps;
 
@@ -110,6 +114,11 @@ final class ScheduleComparison {
             history.started(step);
             catalogs.started(step);
             foreignKeys.started(step);
+            if (step.text().startsWith("release")) {
+                hasReleased.add(step.session());
+            } else if (step.endsTransaction()) {
+                hasReleased.remove(step.session());
+            }
             hasSentObjectDdl |= OBJECT_DDL.matcher(step.text()).lookingAt();
             transcript.append(step).append('\n');
         });
@@ -256,6 +265,9 @@ final class ScheduleComparison {
                     && hasSentObjectDdl) {
                 return Optional.of(Accepted.STRICTER_OBJECT_LOCK);
             }
+            if (one.isWaiting() && !other.isWaiting() && hasUndoneReleased(session, actual)) {
+                return Optional.of(Accepted.WAIT_FOR_RELEASED_SAVEPOINT);
+            }
             if (foreignKeys.explains(latestStep(session), other)) {
                 return Optional.of(Accepted.STRICTER_FOREIGN_KEY_LOCK);
             }
@@ -282,6 +294,16 @@ final class ScheduleComparison {
                     });
         }
         return schedule.sessions().stream().noneMatch(tested::isWaiting);
+    }
+
+    /// Returns true if another session than `waiter` has just rolled back, by a statement or by an
+    /// error, after it had released a savepoint.
+    private boolean hasUndoneReleased(char waiter, Map<Character, StepOutcome> actual) {
+        return hasReleased.stream()
+                .filter(session -> session != waiter && actual.containsKey(session))
+                .anyMatch(session ->
+                        outcomeOf(session, actual).isError()
+                                || latestStep(session).text().startsWith("rollback to"));
     }
 
     private ScheduleVerdict compareContents() throws IOException {

@@ -16,6 +16,9 @@ sealed interface ScheduleVerdict {
         ORDER_OF_WAITERS,
         /// A statement was stopped between locks that it may take in any order.
         ORDER_OF_LOCKS,
+        /// A rollback to a savepoint freed a row that was written in a released savepoint.
+        /// PostgreSQL lets the waiter of such a row wait for the whole transaction.
+        WAIT_FOR_RELEASED_SAVEPOINT,
         /// PostgreSQL gave XX000, as it does for some concurrent DDL.
         POSTGRES_FAILED,
         /// Two sessions made one name, and PostgreSQL reported the unique index of its catalog.

@@ -17,6 +17,7 @@ final class AlterRoutine {
 
     void rename(ObjectType type, ObjectWithArgs object, String name) {
         var routine = own(type, object);
+        ddl.locks.lockExclusively(routine);
         ddl.permissions().checkCreate(routine.namespace());
         var draft = new RoutineDraft(routine);
         draft.name = name;
@@ -27,6 +28,7 @@ final class AlterRoutine {
         var routine = own(type, object);
         ddl.permissions().checkCreate(namespace);
         if (routine.namespace() != namespace) {
+            ddl.locks.lockExclusively(routine);
             var draft = new RoutineDraft(routine);
             draft.namespace = namespace;
             put(draft);
