@@ -21,7 +21,7 @@ import dev.mainstay.sql.service.TableActivity.Event;
 import dev.mainstay.sql.service.TableActivity.Kind;
 import dev.mainstay.sql.session.Engine.Work;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;

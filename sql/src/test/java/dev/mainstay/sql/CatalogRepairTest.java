@@ -12,9 +12,9 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.StoreDatabase;
-import dev.mainstay.sql.txn.Transaction.Isolation;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// Catalogs as concurrent DDL could leave them in an earlier build.
 class CatalogRepairTest {
-    private final StoreDatabase database = MemoryReplica.database();
+    private final Database database = MemoryReplica.database();
     private final CatalogStore store = new CatalogStore();
     private final Sessions sessions =
             new Sessions(database, store, new SqlEngine(database, new OneNodeCluster()), 0, 10);
@@ -69,11 +69,11 @@ grant select on v to clerk, public; comment on column t.id is 'key';
 alter default privileges grant select on tables to clerk;
 alter role all set work_mem = '8MB'
 """);
-        long before = database.lsn();
+        long before = database.store().lsn();
 
         assertThat(made).doesNotContain("!");
         assertThat(SqlEngine.repair(database, store)).isEmpty();
-        assertThat(database.lsn()).isEqualTo(before);
+        assertThat(database.store().lsn()).isEqualTo(before);
     }
 
     @Test

@@ -7,9 +7,9 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.StoreDatabase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class IndexUpgradeTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final StoreDatabase database = replica.newDatabase();
+    private final Database database = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
                     database,

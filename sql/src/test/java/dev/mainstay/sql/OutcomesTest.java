@@ -9,8 +9,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.StoreDatabase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class OutcomesTest {
             "begin; set local ha.idempotency_key = 'k'; insert into payment values (1)";
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final StoreDatabase database = replica.newDatabase();
+    private final Database database = replica.newDatabase();
     private final Sessions sessions =
             new Sessions(
                     database,

@@ -9,8 +9,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.StoreDatabase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// The rights of sessions beside each other; those of a single one are in `scripts/access/`.
 class SignedOnTest {
 
-    private final StoreDatabase database = MemoryReplica.database();
+    private final Database database = MemoryReplica.database();
     private final Sessions sessions =
             new Sessions(
                     database,

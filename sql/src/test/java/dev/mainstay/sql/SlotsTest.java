@@ -8,8 +8,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.StoreDatabase;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// their errors.
 class SlotsTest {
 
-    private final StoreDatabase database = MemoryReplica.database();
+    private final Database database = MemoryReplica.database();
     private final SlotStore slots = new SlotStore(database);
     private final Sessions sessions =
             new Sessions(

@@ -7,8 +7,8 @@ import dev.mainstay.sql.service.OneNodeCluster;
 import dev.mainstay.sql.session.Login;
 import dev.mainstay.sql.session.Session;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.StoreDatabase;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,7 +48,7 @@ class StrictReadsTest {
 
     private final MemoryReplica here = new MemoryReplica();
     private final MemoryReplica there = new MemoryReplica(here);
-    private final StoreDatabase database = here.newDatabase();
+    private final Database database = here.newDatabase();
     private final Sessions sessionsHere = sessions(here, database);
     private final Sessions sessionsThere = sessions(there, there.newDatabase());
     private final TextClient client = new TextClient();
@@ -120,7 +120,7 @@ class StrictReadsTest {
                         "! 42501"));
     }
 
-    private static Sessions sessions(MemoryReplica replica, StoreDatabase database) {
+    private static Sessions sessions(MemoryReplica replica, Database database) {
         var engine = new SqlEngine(database, new OneNodeCluster());
         replica.setCounting(engine::count);
         return new Sessions(database, new CatalogStore(), engine, 0, 2);

@@ -27,9 +27,9 @@ import dev.mainstay.sql.catalog.RoleSettings;
 import dev.mainstay.sql.change.SlotStore;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.Sessions;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
 import dev.mainstay.sql.txn.Recency;
-import dev.mainstay.sql.txn.StoreDatabase;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -67,7 +67,7 @@ public final class SqlServer implements AutoCloseable {
     private final LeaderLink link;
     private final FormatGate formats;
     private final AsyncCommitTracker asyncCommits;
-    private final StoreDatabase database;
+    private final Database database;
     private final NodeCluster cluster;
     private final EventLog eventLog;
     private final DigestCheck digestCheck;
@@ -92,7 +92,7 @@ public final class SqlServer implements AutoCloseable {
             LeaderLink link,
             FormatGate formats,
             AsyncCommitTracker asyncCommits,
-            StoreDatabase database,
+            Database database,
             NodeCluster cluster,
             EventLog eventLog,
             DigestCheck digestCheck,
@@ -154,7 +154,7 @@ public final class SqlServer implements AutoCloseable {
                         dependencies.link,
                         asyncCommits,
                         config.limits().requestTimeout());
-        var database = new StoreDatabase(store);
+        var database = new Database(store);
         var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
         var log =
@@ -207,7 +207,7 @@ public final class SqlServer implements AutoCloseable {
             Gateway gateway,
             Dependencies dependencies,
             GatewayStore store,
-            StoreDatabase database,
+            Database database,
             SqlEngine engine,
             UnaryOperator<byte[]> answers) {
         return new RemoteSessionService.Service(
@@ -252,7 +252,7 @@ public final class SqlServer implements AutoCloseable {
         link.followLeader();
         port.renewLocks();
         port.checkClients(System.nanoTime());
-        long now = database.term();
+        long now = database.store().term();
         if (now != term) {
             term = now;
             port.announceRole();
@@ -283,7 +283,7 @@ public final class SqlServer implements AutoCloseable {
         digestCheck.runUpkeep();
         asyncCommits.runUpkeep();
         superviseSessions();
-        if (database.isStandby() || !formats.allows(Feature.SQL)) {
+        if (database.store().isStandby() || !formats.allows(Feature.SQL)) {
             return;
         }
         try {
@@ -300,9 +300,11 @@ public final class SqlServer implements AutoCloseable {
     private void superviseSessions() {
         try {
             // First, because the later steps may fail.
-            database.replay().look();
+            database.store().replay().look();
             long delay = cluster.isReplica() ? sessions.setting("recovery_min_apply_delay") : 0;
-            database.replay().delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
+            database.store()
+                    .replay()
+                    .delay(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(delay));
             sessions.oversee();
             if (!gateway.isStarting()) {
                 gateway.limitInflightBytes(sessions.setting("ha.max_inflight_bytes"));

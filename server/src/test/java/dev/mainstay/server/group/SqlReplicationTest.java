@@ -26,16 +26,16 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Cluster;
 import dev.mainstay.sql.session.Sessions;
 import dev.mainstay.sql.setting.StandbyNames;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.ReplicatedStore;
 import dev.mainstay.sql.txn.SessionAsyncCommits;
 import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
-import dev.mainstay.sql.txn.StoreDatabase;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.SyncStandbyRule;
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.command.Command.PutSetting;
 import dev.mainstay.statemachine.command.Command.Write;
 import dev.mainstay.statemachine.command.CommandCodec;
@@ -95,7 +95,7 @@ class SqlReplicationTest {
         member.desk()
                 .open(
                         new RemoteSessionService.Service(
-                                new StoreDatabase(store).locks(),
+                                new Database(store).locks(),
                                 question -> question,
                                 () -> {},
                                 () -> member.store().position().revision(),
@@ -211,7 +211,7 @@ class SqlReplicationTest {
     void aMemberThatDeviates_refusesQueriesAndConnections_untilItIsWell() throws Exception {
         var wrong = members.followersOf(members.awaitLeader()).getFirst();
         var store = replica(wrong, Client.PATIENCE);
-        var database = new StoreDatabase(store);
+        var database = new Database(store);
         var engine = new SqlEngine(database, cluster(wrong));
         var catalog = new CatalogStore(wrong.id().name());
         try (var sessions = new Sessions(database, catalog, engine, 0, 10);
@@ -319,14 +319,14 @@ class SqlReplicationTest {
     /// @param promised gets the numbers of those that no majority had when they returned
     private static void commitEarly(
             GatewayStore store, SessionAsyncCommits session, int first, List<Long> promised) {
-        var database = new StoreDatabase(store);
+        var database = new Database(store);
         long term = store.term();
         for (int number = first; number < first + 3 && store.term() == term; number++) {
             var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
             try {
                 transaction.beginStatement(false);
                 transaction.lock(row(number), Strength.UPDATE, Wait.BLOCK);
-                transaction.expectAbsent(row(number));
+                transaction.readSet().expectAbsent(row(number));
                 transaction.put(row(number), new byte[] {1});
                 long id = transaction.id();
                 database.commit(transaction, session, new Author("postgres", "postgres", 1), 0);

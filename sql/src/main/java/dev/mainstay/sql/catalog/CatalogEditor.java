@@ -2,9 +2,9 @@ package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Recency;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -151,7 +151,7 @@ public final class CatalogEditor {
     }
 
     private void write(Key key, byte @Nullable [] value) {
-        transaction.expectSeen(key.bytes());
+        transaction.readSet().expectSeen(key.bytes());
         if (value == null) {
             transaction.delete(key.bytes());
         } else {
@@ -179,7 +179,7 @@ public final class CatalogEditor {
                 if (isTakenByOthers(name.bytes())) {
                     throw new CatalogChangedException();
                 }
-                transaction.expectAbsent(name.bytes());
+                transaction.readSet().expectAbsent(name.bytes());
                 transaction.put(name.bytes(), NOTHING);
             }
         }
@@ -200,7 +200,7 @@ public final class CatalogEditor {
         if (transaction.getNewest(key) != null) {
             return true;
         }
-        transaction.expectAbsent(key);
+        transaction.readSet().expectAbsent(key);
         return false;
     }
 }

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.catalog;
 
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -71,7 +72,7 @@ public final class SessionCatalog {
     /// this node has: see [NewestCatalog].
     public CatalogSnapshot current(Transaction transaction, Database database) {
         var seen = snapshot(transaction);
-        if (transaction.isolation() == Transaction.Isolation.READ_COMMITTED) {
+        if (transaction.isolation() == Isolation.READ_COMMITTED) {
             return seen;
         }
         var epoch = transaction.getNewest(CatalogKeys.EPOCH.bytes());
@@ -105,7 +106,7 @@ public final class SessionCatalog {
 
     /// Returns the newest committed catalog that this node has.
     CatalogSnapshot newest(Database database, Recency recency) {
-        var reader = database.begin(Transaction.Isolation.READ_COMMITTED, true, 0);
+        var reader = database.begin(Isolation.READ_COMMITTED, true, 0);
         try {
             reader.setRecency(recency);
             reader.beginStatement(false);

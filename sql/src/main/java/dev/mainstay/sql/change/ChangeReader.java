@@ -60,14 +60,14 @@ final class ChangeReader implements Iterator<@Nullable Object> {
         var after = request.after();
         if (after == null) {
             var transaction = env.session().current().transaction();
-            done = tables.database.seenLsn(transaction);
+            done = transaction.views().seenLsn();
             wanted = new TableFilter(env, present, request.tables());
             first = new InitialSnapshot(transaction, forms(), wanted, present, done);
             return;
         }
         // Positions are unsigned for users. None ever gets so far.
         done = after < 0 ? Long.MAX_VALUE : after;
-        try (var view = tables.database.open()) {
+        try (var view = tables.database.store().open()) {
             wanted = new TableFilter(env, catalogAtBegin(view), request.tables());
         }
     }
@@ -141,7 +141,7 @@ final class ChangeReader implements Iterator<@Nullable Object> {
             // The end of it is one of a transaction.
             return isWhole;
         }
-        try (var view = tables.database.open()) {
+        try (var view = tables.database.store().open()) {
             checkKept(view);
             long room = PIECE_BYTES;
             Changed last = null;
@@ -198,11 +198,11 @@ final class ChangeReader implements Iterator<@Nullable Object> {
     private void await() {
         var reader = Thread.currentThread();
         Feed.Listener listener = _ -> LockSupport.unpark(reader);
-        var feed = tables.database.feed();
+        var feed = tables.database.store().feed();
         feed.subscribe(listener);
         try {
             long left = deadline - System.nanoTime();
-            while (left > 0 && tables.database.lsn() <= done) {
+            while (left > 0 && tables.database.store().lsn() <= done) {
                 LockSupport.parkNanos(Math.min(left, LOOK_NANOS));
                 env.checkCancelled();
                 left = deadline - System.nanoTime();

@@ -3,7 +3,7 @@ package dev.mainstay.sql.change;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.statemachine.mvcc.Position;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.function.Predicate;
@@ -39,11 +39,11 @@ final class RevisionLsns {
 
     /// What another node has told of may not have arrived here yet.
     private static ReadView reaching(Database database, String what, Predicate<Position> isEnough) {
-        var view = database.open();
+        var view = database.store().open();
         if (!isEnough.test(view.position())) {
             view.close();
             catchUp(database);
-            view = database.open();
+            view = database.store().open();
         }
         if (!isEnough.test(view.position())) {
             view.close();

@@ -4,7 +4,10 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.ReplicationSlots;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -25,7 +28,7 @@ public final class SlotStore implements ReplicationSlots {
 
     @Override
     public List<Shown> all() {
-        try (var view = database.open()) {
+        try (var view = database.store().open()) {
             return StoredSlot.all(view).stream().map(slot -> show(slot, view)).toList();
         }
     }
@@ -138,7 +141,7 @@ public final class SlotStore implements ReplicationSlots {
     /// @param bytes negative for no limit
     /// @param idleMillis 0 for none
     public List<String> limit(long bytes, long idleMillis) {
-        try (var view = database.open()) {
+        try (var view = database.store().open()) {
             if (beyond(view, bytes, idleMillis).isEmpty()) {
                 return List.of();
             }
@@ -165,13 +168,13 @@ public final class SlotStore implements ReplicationSlots {
 
     /// In a transaction of its own, one after the other, with the newest state.
     private <T> T change(BiFunction<Transaction, ReadView, T> work) {
-        var transaction = database.begin(Transaction.Isolation.READ_COMMITTED, false, LOCK_MILLIS);
+        var transaction = database.begin(Isolation.READ_COMMITTED, false, LOCK_MILLIS);
         T answer;
         try {
             transaction.beginStatement(true);
-            transaction.lock(StoredSlot.FROM, Transaction.Strength.UPDATE, Transaction.Wait.BLOCK);
-            transaction.expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
-            try (var view = database.open()) {
+            transaction.lock(StoredSlot.FROM, Strength.UPDATE, Wait.BLOCK);
+            transaction.readSet().expectUnchanged(StoredSlot.FROM, StoredSlot.TO);
+            try (var view = database.store().open()) {
                 answer = work.apply(transaction, view);
             }
         } catch (RuntimeException e) {

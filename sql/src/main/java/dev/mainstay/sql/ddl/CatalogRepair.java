@@ -16,7 +16,9 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.catalog.SessionCatalog;
 import dev.mainstay.sql.catalog.UserType;
 import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.Transaction;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -66,8 +68,7 @@ public final class CatalogRepair {
             changed.isValid &= index.oid() != oid || !KeyVersions.isOutdated(index, catalog);
             return changed.build();
         });
-        transaction.lockTable(
-                table.oid(), table.key().bytes(), TableLockMode.SHARE, Transaction.Wait.BLOCK);
+        transaction.lockTable(table.oid(), table.key().bytes(), TableLockMode.SHARE, Wait.BLOCK);
         editor.put(draft.build());
     }
 
@@ -75,7 +76,7 @@ public final class CatalogRepair {
             Database database, CatalogStore store, Consumer<CatalogRepair> work) {
         var session = new SessionCatalog(store);
         while (true) {
-            var transaction = database.begin(Transaction.Isolation.READ_COMMITTED, false, 1_000);
+            var transaction = database.begin(Isolation.READ_COMMITTED, false, 1_000);
             CatalogRepair repair;
             try {
                 transaction.beginStatement(false);

@@ -109,7 +109,7 @@ final class DdlStatement {
     }
 
     boolean allows(Feature feature) {
-        return context.database().allows(feature);
+        return context.database().store().allows(feature);
     }
 
     Backend backend() {

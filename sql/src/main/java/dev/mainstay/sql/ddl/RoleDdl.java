@@ -21,7 +21,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.setting.Setting;
 import dev.mainstay.sql.setting.SettingList;
-import dev.mainstay.sql.txn.Transaction.Strength;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.type.Oids;
 import dev.mainstay.sql.type.Types;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;

@@ -36,7 +36,7 @@ public final class SequenceAllocator {
 
     private Answer ask(SequenceRequest question) {
         while (true) {
-            if (database.term() != 0) {
+            if (database.store().term() != 0) {
                 return carryOut(question);
             }
             try {
@@ -49,7 +49,7 @@ public final class SequenceAllocator {
 
     /// Answers another node, as this one leads; [LockOwner.LostException] if it does not.
     public byte[] answer(byte[] question) {
-        if (database.term() == 0) {
+        if (database.store().term() == 0) {
             throw new LockOwner.LostException();
         }
         return carryOut(SequenceRequest.decode(question)).encode();

@@ -5,8 +5,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.table.TableLayout;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Row;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,7 +57,7 @@ final class SequenceStore {
         var sequence = counted.definition();
         var block = blocks.computeIfAbsent(counted.storage(), _ -> new Block());
         synchronized (block) {
-            long term = database.term();
+            long term = database.store().term();
             if (block.left == 0 || block.term != term || !sequence.equals(block.definition)) {
                 block.term = term;
                 reserve(counted, block);
@@ -143,9 +143,9 @@ final class SequenceStore {
                 var next = move.apply(position(counted, block, stored));
                 long stamp = ThreadLocalRandom.current().nextLong();
                 if (stored == null) {
-                    transaction.expectAbsent(key);
+                    transaction.readSet().expectAbsent(key);
                 } else {
-                    transaction.expectRevision(key, stored.revision());
+                    transaction.readSet().expectRevision(key, stored.revision());
                 }
                 transaction.put(key, encode(next, stamp));
                 isOver = true;
@@ -166,8 +166,7 @@ final class SequenceStore {
     }
 
     /// Where it really stands: in memory, unless another node has written since.
-    private static Position position(
-            SequenceDefinition counted, Block block, Transaction.@Nullable Row row) {
+    private static Position position(SequenceDefinition counted, Block block, @Nullable Row row) {
         if (row == null) {
             return new Position(counted.definition().first(), false);
         }

@@ -86,7 +86,7 @@ final class CommitWait {
             warn("canceling wait for synchronous replication due to user request");
         } finally {
             context.cancellation.end();
-            context.node.database().waitedForCopies(System.nanoTime() - begin);
+            context.node.database().store().waitedForCopies(System.nanoTime() - begin);
         }
     }
 
@@ -95,7 +95,10 @@ final class CommitWait {
         long end = System.nanoTime() + LOOK_NANOS;
         context.cancellation.checkReason();
         context.node.look();
-        return context.node.database().awaitCopies(copies, () -> System.nanoTime() - end < 0);
+        return context.node
+                .database()
+                .store()
+                .awaitCopies(copies, () -> System.nanoTime() - end < 0);
     }
 
     private void warn(String message) {

@@ -5,7 +5,7 @@ import dev.mainstay.sql.service.AdvisoryLocks;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.SessionLocks.Kept;
 import dev.mainstay.sql.txn.SessionLocks.Name;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Wait;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

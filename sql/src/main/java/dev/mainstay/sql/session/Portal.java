@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.store.RowBuffer;
 import dev.mainstay.sql.txn.SnapshotTooOld;
-import dev.mainstay.sql.txn.Transaction.Snapshot;
+import dev.mainstay.sql.txn.StatementSnapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ final class Portal {
     long statement;
 
     /// What it goes on seeing when other statements come between.
-    @Nullable Snapshot snapshot;
+    @Nullable StatementSnapshot snapshot;
 
     private @Nullable RunningStatement running;
     private @Nullable RowBuffer kept;

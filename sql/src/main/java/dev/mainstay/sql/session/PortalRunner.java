@@ -8,8 +8,12 @@ import dev.mainstay.sql.type.PgType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs statements and sends what they give. A statement that is a transaction of its own and fails
-/// only because others were faster is run again, as long as nothing of its answer has left.
+/// Runs portals and sends their results to the client, like PostgreSQL's `pquery.c`. A statement of
+/// a simple Query runs as an unnamed portal.
+///
+/// A statement that is a whole transaction and fails with 40001 is retried, provided that none of
+/// its output has been flushed. The simple protocol retries a failure of the statement or of its
+/// commit; the extended protocol retries only a failure of the commit, at Sync.
 final class PortalRunner {
 
     private static final int ATTEMPTS = 10;
@@ -19,13 +23,18 @@ final class PortalRunner {
     private final StatementCompiler compiler;
     private final StatementDispatcher runner;
 
-    /// What ran since the last Sync, if it was one portal only; else null.
-    private @Nullable Attempt attempt;
+    /// How to retry the only Execute since the last Sync; null if there is nothing to retry.
+    private @Nullable Retry retryAtSync;
 
+    /// The number of Execute messages since the last Sync.
     private int executions;
 
-    /// @param endings see [SessionContext#endings]
-    private record Attempt(Portal portal, long max, long position, int endings) {}
+    /// How to retry a transaction.
+    ///
+    /// @param position where the statement's output begins in the client's buffer
+    /// @param endings [SessionContext#endings] before the statement ran
+    /// @param replay repeats the work that came before the step that failed
+    private record Retry(long position, int endings, Runnable replay) {}
 
     PortalRunner(SessionContext context) {
         this.context = context;
@@ -34,101 +43,50 @@ final class PortalRunner {
         this.runner = context.dispatcher;
     }
 
-    /// Runs a statement of a simple Query.
-    void runNow(StatementSource source, boolean isLast) {
+    /// Runs one statement of a simple Query.
+    void runSimple(StatementSource source, boolean isLast) {
         var statement = source.statement();
         Session.checkNotFailed(context, statement);
         boolean isAlone =
                 !context.isOneOfMany
                         && context.block.state() == TransactionBlock.State.IDLE
                         && Session.isRepeatable(statement);
-        for (int i = 1; ; i++) {
-            long position = client.position();
-            int endings = context.endings();
-            try {
-                complete(runOnce(source, isLast || Session.isTransactional(statement)), statement);
-                return;
-            } catch (SqlException e) {
-                boolean isWhole = isAlone && endings == context.endings();
-                if (!isWhole || i == ATTEMPTS || !isRace(e) || !client.rewind(position)) {
-                    throw e;
-                }
-                context.rollback();
-            }
-        }
+        runWithRetry(
+                isAlone ? retryFromHere(() -> {}) : null,
+                () -> {
+                    var tag = runUnnamed(source);
+                    if (isLast || Session.isTransactional(statement)) {
+                        commitImplicit();
+                    }
+                    complete(tag, statement);
+                });
     }
 
-    private void complete(String tag, Statement statement) {
-        client.complete(tag);
-        var change = AuditedChange.of(statement);
-        if (change != null) {
-            client.note(change);
-        }
-    }
-
-    private static boolean isRace(SqlException error) {
-        return error.state() == SqlState.T_R_SERIALIZATION_FAILURE;
-    }
-
-    private String runOnce(StatementSource source, boolean isEnd) {
+    /// Compiles a statement and runs it to its end. The portal keeps no rows, and is not entered in
+    /// [Portals] because no later message can refer to it.
+    private @Nullable String runUnnamed(StatementSource source) {
         context.block.start(context.env.statementMicros());
         var timeout = context.supervision.startTimeout();
-        String tag;
         try {
-            var compiled = compiler.compile(source, List.of());
-            long begun = System.nanoTime();
-            var running = runner.start(compiled, Session.NO_ARGUMENTS);
-            context.supervision.hold(running);
+            var portal =
+                    newPortal(
+                            "",
+                            compiler.compile(source, List.of()),
+                            Session.NO_ARGUMENTS,
+                            RunningStatement.TEXT,
+                            Portal.Options.NONE);
+            context.supervision.hold(portal);
             try {
-                long rows = send(running);
-                count(source, System.nanoTime() - begun, rows);
-                tag = running.tag(rows);
+                return run(portal, 0, true);
             } finally {
-                running.rows().close();
+                portal.close();
             }
         } finally {
             context.supervision.endTimeout(timeout);
         }
-        if (isEnd) {
-            endImplicit();
-        }
-        return tag;
     }
 
-    /// For `pg_stat_statements`, of a statement that has come to its end.
-    private void count(StatementSource source, long nanos, long rows) {
-        if (context.node.catalog().hasExtension(BuiltInObjects.STATEMENT_STATISTICS)) {
-            var kind = context.engine().kindOf(source);
-            context.node.counters().statements.add(context.state.currentRole(), kind, nanos, rows);
-        }
-    }
-
-    private long send(RunningStatement running) {
-        var columns = running.columns();
-        var rows = running.rows();
-        long count = 0;
-        if (columns == null) {
-            while (rows.next() != null) {
-                count++;
-            }
-            return count;
-        }
-        client.columns(columns, running.formats());
-        for (var row = rows.next(); row != null; row = rows.next()) {
-            context.cancellation.check();
-            client.row(columns, running.formats(), row);
-            count++;
-        }
-        return count;
-    }
-
-    /// The end of a statement that nothing holds together with the next one.
-    private void endImplicit() {
-        if (context.block.state() == TransactionBlock.State.IMPLICIT) {
-            context.commit();
-        }
-    }
-
+    /// Handles Bind: creates a portal from a prepared statement.
     void bind(
             String name,
             NamedStatements.Named named,
@@ -159,15 +117,8 @@ final class PortalRunner {
             compiled.prepared().check();
         }
         checkFormats(compiled, formats);
-        var portal =
-                new Portal(
-                        name,
-                        compiled,
-                        read(compiled, arguments),
-                        formats,
-                        Portal.Options.NONE,
-                        context.portals.newNumber());
-        portal.statement = context.statement();
+        var values = read(compiled, arguments);
+        var portal = newPortal(name, compiled, values, formats, Portal.Options.NONE);
         context.portals.add(portal);
     }
 
@@ -208,132 +159,184 @@ final class PortalRunner {
         return type;
     }
 
+    /// Handles Execute.
+    ///
+    /// @param max the most rows to send; 0 for all
     void execute(Portal portal, long max) {
         var statement = portal.compiled.source().statement();
         Session.checkNotFailed(context, statement);
         context.block.start(context.env.statementMicros());
         executions++;
         context.isOneOfMany = executions > 1;
-        attempt =
+        boolean isAlone =
                 executions == 1
-                                && context.block.state() == TransactionBlock.State.IMPLICIT
-                                && portal.running() == null
-                                && Session.isRepeatable(statement)
-                        ? new Attempt(portal, max, client.position(), context.endings())
-                        : null;
-        run(portal, max);
+                        && context.block.state() == TransactionBlock.State.IMPLICIT
+                        && portal.running() == null
+                        && Session.isRepeatable(statement);
+        retryAtSync = isAlone ? retryFromHere(() -> executeAgain(portal, max)) : null;
+        runBound(portal, max);
         if (Session.isTransactional(statement)) {
-            endImplicit();
+            commitImplicit();
         }
     }
 
-    private void run(Portal portal, long max) {
+    /// Repeats Bind and Execute in a new transaction.
+    private void executeAgain(Portal portal, long max) {
+        context.block.start(context.env.statementMicros());
+        var compiled = compiler.refresh(portal.compiled);
+        var again =
+                newPortal(portal.name, compiled, portal.arguments, portal.formats, portal.options);
+        context.portals.add(again);
+        runBound(again, max);
+    }
+
+    private void runBound(Portal portal, long max) {
         var timeout = context.supervision.startTimeout();
-        portal.isBusy = true;
-        long begun = System.nanoTime();
         try {
-            if (portal.running() == null) {
-                start(portal);
-            } else {
-                portal.checkUsable();
-                context.resume(portal);
-            }
-            boolean isOver = send(portal, max);
-            portal.spentNanos += System.nanoTime() - begun;
-            if (isOver && !portal.isCounted) {
-                portal.isCounted = true;
-                count(portal.compiled.source(), portal.spentNanos, portal.sentRows);
-            }
+            complete(run(portal, max, false), portal.compiled.source().statement());
         } finally {
-            portal.isBusy = false;
             context.supervision.endTimeout(timeout);
         }
     }
 
-    private void start(Portal portal) {
+    /// Handles Sync: commits the implicit transaction, if there is one.
+    void sync() {
+        runWithRetry(retryAtSync, this::commitImplicit);
+        forgetAttempt();
+    }
+
+    /// Forgets the Execute messages since the last Sync.
+    void forgetAttempt() {
+        retryAtSync = null;
+        executions = 0;
+    }
+
+    private Portal newPortal(
+            String name,
+            CompiledStatement compiled,
+            @Nullable Object[] arguments,
+            short[] formats,
+            Portal.Options options) {
+        var portal =
+                new Portal(
+                        name, compiled, arguments, formats, options, context.portals.newNumber());
+        portal.statement = context.statement();
+        return portal;
+    }
+
+    /// Starts or resumes a portal and sends its rows. Returns the command tag, or null if the
+    /// portal was suspended after `max` rows.
+    ///
+    /// @param isSimple the simple protocol has neither Describe nor Bind, so the columns are
+    ///   described here and the statement chooses their formats
+    private @Nullable String run(Portal portal, long max, boolean isSimple) {
+        portal.isBusy = true;
+        long begun = System.nanoTime();
+        try {
+            var running = startOrResume(portal);
+            var formats = isSimple ? running.formats() : portal.formats;
+            if (isSimple && running.columns() != null) {
+                client.columns(running.columns(), formats);
+            }
+            var tag = send(portal, running, formats, max);
+            portal.spentNanos += System.nanoTime() - begun;
+            if (tag != null && !portal.isCounted) {
+                portal.isCounted = true;
+                recordStatistics(portal);
+            }
+            return tag;
+        } finally {
+            portal.isBusy = false;
+        }
+    }
+
+    private RunningStatement startOrResume(Portal portal) {
+        var running = portal.running();
+        if (running != null) {
+            portal.checkUsable();
+            context.resume(portal);
+            return running;
+        }
         var compiled = portal.compiled;
-        var plan = compiled.prepared();
-        if (plan != null && portal.statement != context.statement()) {
+        if (compiled.prepared() != null && portal.statement != context.statement()) {
             context.beginStatement(compiled.proof());
         }
-        portal.start(runner.start(compiled, portal.arguments));
+        running = runner.start(compiled, portal.arguments);
+        portal.start(running);
+        return running;
     }
 
-    /// False if there may be more.
-    private boolean send(Portal portal, long max) {
-        var running = portal.running();
-        if (running == null) {
-            throw new IllegalStateException("not running");
-        }
+    /// Sends up to `max` rows, and returns what [#run] returns. The rows of a statement without
+    /// columns are only counted.
+    private @Nullable String send(
+            Portal portal, RunningStatement running, short[] formats, long max) {
         var columns = running.columns();
-        long count = 0;
-        if (columns == null) {
-            while (running.rows().next() != null) {
-                count++;
-            }
-            running.rows().close();
-            portal.sentRows += count;
-            complete(running.tag(count), portal.compiled.source().statement());
-            return true;
-        }
-        while (max == 0 || count < max) {
-            var row = portal.next();
+        for (long count = 0; columns == null || max == 0 || count < max; count++) {
+            var row = columns == null ? running.rows().next() : portal.next();
             if (row == null) {
                 running.rows().close();
-                complete(running.tag(count), portal.compiled.source().statement());
-                return true;
+                return running.tag(count);
             }
-            context.cancellation.check();
-            client.row(columns, portal.formats, row);
+            if (columns != null) {
+                context.cancellation.check();
+                client.row(columns, formats, row);
+            }
             portal.sentRows++;
-            count++;
         }
         context.suspend(portal);
-        client.suspend();
-        return false;
+        return null;
     }
 
-    void sync() {
-        for (int i = 1; ; i++) {
-            var sole = attempt;
+    /// Sends CommandComplete, or PortalSuspended if there is no tag.
+    private void complete(@Nullable String tag, Statement statement) {
+        if (tag == null) {
+            client.suspend();
+            return;
+        }
+        client.complete(tag);
+        var change = AuditedChange.of(statement);
+        if (change != null) {
+            client.note(change);
+        }
+    }
+
+    /// Adds a finished portal to `pg_stat_statements`.
+    private void recordStatistics(Portal portal) {
+        if (context.node.catalog().hasExtension(BuiltInObjects.STATEMENT_STATISTICS)) {
+            var kind = context.engine().kindOf(portal.compiled.source());
+            var statements = context.node.counters().statements;
+            statements.add(context.state.currentRole(), kind, portal.spentNanos, portal.sentRows);
+        }
+    }
+
+    private void commitImplicit() {
+        if (context.block.state() == TransactionBlock.State.IMPLICIT) {
+            context.commit();
+        }
+    }
+
+    private Retry retryFromHere(Runnable replay) {
+        return new Retry(client.position(), context.endings(), replay);
+    }
+
+    /// Runs a step. After a serialization failure, takes the output back, rolls back and repeats
+    /// the step, unless a procedure has ended a transaction in the meantime.
+    private void runWithRetry(@Nullable Retry retry, Runnable step) {
+        for (int attempt = 1; ; attempt++) {
             try {
-                if (context.block.state() == TransactionBlock.State.IMPLICIT) {
-                    context.commit();
-                }
-                forgetAttempt();
+                step.run();
                 return;
             } catch (SqlException e) {
-                boolean isWhole = sole != null && sole.endings == context.endings();
-                if (sole == null || !isWhole || i == ATTEMPTS || !isRace(e)) {
+                if (retry == null
+                        || retry.endings != context.endings()
+                        || attempt == ATTEMPTS
+                        || e.state() != SqlState.T_R_SERIALIZATION_FAILURE
+                        || !client.rewind(retry.position)) {
                     throw e;
                 }
-                repeat(sole, e);
+                context.rollback();
+                retry.replay.run();
             }
         }
-    }
-
-    private void repeat(Attempt sole, SqlException error) {
-        if (!client.rewind(sole.position())) {
-            throw error;
-        }
-        var portal = sole.portal();
-        context.rollback();
-        context.block.start(context.env.statementMicros());
-        var again =
-                new Portal(
-                        portal.name,
-                        compiler.refresh(portal.compiled),
-                        portal.arguments,
-                        portal.formats,
-                        portal.options,
-                        context.portals.newNumber());
-        again.statement = context.statement();
-        context.portals.add(again);
-        run(again, sole.max());
-    }
-
-    void forgetAttempt() {
-        attempt = null;
-        executions = 0;
     }
 }

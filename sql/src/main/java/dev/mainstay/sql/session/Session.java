@@ -125,7 +125,7 @@ public final class Session implements AutoCloseable {
         }
         context.isOneOfMany = sources.size() > 1;
         for (int i = 0; i < sources.size(); i++) {
-            portals.runNow(sources.get(i), i == sources.size() - 1);
+            portals.runSimple(sources.get(i), i == sources.size() - 1);
         }
     }
 

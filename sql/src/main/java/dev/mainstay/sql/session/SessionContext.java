@@ -13,6 +13,7 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.InternalCommits;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.SessionLocks;
+import dev.mainstay.sql.txn.StatementViews;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -190,7 +191,7 @@ final class SessionContext {
     /// What [#leave] goes back to.
     record Outer(
             Transaction transaction,
-            Transaction.Snapshot view,
+            StatementViews.Outer view,
             CatalogView catalog,
             long statement,
             boolean isInside,
@@ -201,7 +202,9 @@ final class SessionContext {
     /// @param isFixed whether the function sees the same, and changes nothing
     Outer enter(boolean isFixed) {
         var present = transaction();
-        var outer = new Outer(present, present.enter(), view(), statement, isInside, isViewFixed);
+        var outer =
+                new Outer(
+                        present, present.views().enter(), view(), statement, isInside, isViewFixed);
         isInside = true;
         if (isFixed && block.awaitOwn(true, cancellation::check)) {
             // A caller that reads something itself has waited before.
@@ -215,7 +218,7 @@ final class SessionContext {
         isInside = outer.isInside;
         isViewFixed = outer.isViewFixed;
         statement = outer.statement;
-        outer.transaction.leave(outer.view);
+        outer.transaction.views().leave(outer.view);
         env.show(outer.catalog);
     }
 
@@ -259,7 +262,7 @@ final class SessionContext {
         // Volatile functions take new snapshots, and time has passed since the last proof.
         isProvenSince &= isInside;
         if (!portal.isHeld() && portal.snapshot != null && portal.statement != statement) {
-            transaction().resume(portal.snapshot);
+            transaction().views().resume(portal.snapshot);
             portal.statement = ++statement;
         }
     }
@@ -277,7 +280,7 @@ final class SessionContext {
     /// Other statements may come before the portal goes on.
     void suspend(Portal portal) {
         if (!portal.isHeld() && !portal.isAtEnd() && !portal.isExpired()) {
-            portal.snapshot = transaction().snapshot();
+            portal.snapshot = transaction().views().keep();
             portal.statement = statement;
         }
     }

@@ -25,14 +25,14 @@ final class SessionRole {
     SessionRole(Database database, SessionSettings settings) {
         this.database = database;
         this.settings = settings;
-        didLead = !database.isStandby();
+        didLead = !database.store().isStandby();
         hasLed = didLead;
     }
 
     /// What `pg_is_in_recovery()` and the replication views go by. A session that has asked for
     /// `ha.route = leader` is shown a primary on every node.
     boolean isInRecovery() {
-        if (database.isStandby()) {
+        if (database.store().isStandby()) {
             return !settings.get("ha.route").equals("leader");
         }
         hasLed = true;

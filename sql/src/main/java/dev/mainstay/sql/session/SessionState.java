@@ -184,7 +184,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public Cluster.@Nullable Position heldAt() {
-        var at = context.node.database().replay().position();
+        var at = context.node.database().store().replay().position();
         return at == null
                 ? null
                 : new Cluster.Position(at.lsn(), at.term(), at.micros() - EPOCH_MICROS);
@@ -192,12 +192,12 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public boolean isReplayPaused() {
-        return context.node.database().replay().isPaused();
+        return context.node.database().store().replay().isPaused();
     }
 
     @Override
     public void pauseReplay(boolean isPaused) {
-        var replay = context.node.database().replay();
+        var replay = context.node.database().store().replay();
         if (isPaused) {
             replay.pause();
         } else {
@@ -207,7 +207,7 @@ final class SessionState implements Backend, SessionSettings.Session {
 
     @Override
     public long snapshotLsn() {
-        return context.node.database().seenLsn(context.transaction());
+        return context.transaction().views().seenLsn();
     }
 
     @Override

@@ -59,7 +59,7 @@ final class SessionViews implements ServerRows {
                     List.of(
                             Map.of(
                                     "wal_bytes",
-                                    Numeric.of(context.node.database().lsn()),
+                                    Numeric.of(context.node.database().store().lsn()),
                                     RESET,
                                     started()));
             case "pg_stat_database" -> database();

@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.catalog.CatalogView;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +41,7 @@ final class SessionWatchdog {
     /// Else each statement has its own, and the old one may be that of a cursor which is long
     /// closed.
     private static boolean hasOneState(Transaction transaction) {
-        return transaction.isolation() != Transaction.Isolation.READ_COMMITTED;
+        return transaction.isolation() != Isolation.READ_COMMITTED;
     }
 
     /// The greatest age that both limits allow now.
@@ -60,7 +61,7 @@ final class SessionWatchdog {
         if (transaction == null) {
             return null;
         }
-        long age = context.node.database().ageNanos(transaction);
+        long age = transaction.views().ageNanos();
         return age > limitNanos() ? transaction : null;
     }
 

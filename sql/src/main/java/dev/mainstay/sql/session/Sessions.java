@@ -8,7 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.service.Backends;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Database;
-import dev.mainstay.sql.txn.Transaction.Isolation;
+import dev.mainstay.sql.txn.Isolation;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -48,7 +48,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// @param limit how many sessions there may be
     public Sessions(Database database, CatalogStore catalog, Engine engine, int node, int limit) {
         this.database = database;
-        this.broadcast = new NotificationBroadcast(database.feed());
+        this.broadcast = new NotificationBroadcast(database.store().feed());
         this.engine = engine;
         this.catalog = catalog;
         this.node = node;
@@ -111,7 +111,7 @@ public final class Sessions implements Backends, AutoCloseable {
     /// Before a sign-on: waits for the roles and passwords that were changed elsewhere a moment
     /// ago. A node without a leader goes by what it has, as a PostgreSQL standby does.
     public void tryCatchUp() {
-        database.tryCatchUp();
+        database.store().tryCatchUp();
     }
 
     /// The catalog as a new transaction sees it, for those who have no session yet.
@@ -154,7 +154,7 @@ public final class Sessions implements Backends, AutoCloseable {
 
     /// To be called by one thread, when this node has begun or ceased to lead.
     public void followRole() {
-        boolean leads = !database.isStandby();
+        boolean leads = !database.store().isStandby();
         open.values().forEach(session -> session.followRole(leads));
     }
 
@@ -163,7 +163,7 @@ public final class Sessions implements Backends, AutoCloseable {
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
             var now = look();
-            written.add(System.nanoTime(), database.lsn());
+            written.add(System.nanoTime(), database.store().lsn());
             present.forEach(session -> session.oversee(now));
         }
     }

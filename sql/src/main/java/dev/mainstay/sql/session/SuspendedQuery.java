@@ -1,6 +1,7 @@
 package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.txn.StatementSnapshot;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.type.ValueSize;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ final class SuspendedQuery implements Rows {
     private final Transaction transaction;
     private final List<@Nullable Object[]> batch = new ArrayList<>();
     private int next;
-    private Transaction.@Nullable Snapshot view;
+    private @Nullable StatementSnapshot view;
     private boolean isOver;
 
     private SuspendedQuery(Rows source, Transaction transaction) {
@@ -30,7 +31,7 @@ final class SuspendedQuery implements Rows {
         var kept = new SuspendedQuery(source, transaction);
         kept.fill(BATCH);
         if (!kept.isOver) {
-            kept.view = transaction.snapshot();
+            kept.view = transaction.views().keep();
         }
         return kept;
     }
@@ -42,12 +43,12 @@ final class SuspendedQuery implements Rows {
     /// The transaction is about to end, and the code goes on.
     void readAll() {
         while (!isOver && view != null) {
-            var present = transaction.enter();
+            var present = transaction.views().enter();
             try {
-                transaction.resume(view);
+                transaction.views().resume(view);
                 fill(Integer.MAX_VALUE);
             } finally {
-                transaction.leave(present);
+                transaction.views().leave(present);
             }
         }
     }
@@ -72,12 +73,12 @@ final class SuspendedQuery implements Rows {
     @Override
     public @Nullable Object @Nullable [] next() {
         if (next == batch.size() && !isOver && view != null) {
-            var present = transaction.enter();
+            var present = transaction.views().enter();
             try {
-                transaction.resume(view);
+                transaction.views().resume(view);
                 fill(BATCH);
             } finally {
-                transaction.leave(present);
+                transaction.views().leave(present);
             }
         }
         return next < batch.size() ? batch.get(next++) : null;

@@ -5,12 +5,12 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.IdempotentAttempt;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.ReadProof;
 import dev.mainstay.sql.txn.Recency;
 import dev.mainstay.sql.txn.SessionAsyncCommits;
 import dev.mainstay.sql.txn.SessionLocks;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Isolation;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -175,7 +175,7 @@ final class TransactionBlock {
         var recency = readMode.recency(isLocal);
         present.setRecency(recency);
         // A session that chose to read without the leader does not ask it for locks either.
-        boolean hasLeader = recency.mode() == Recency.Mode.STRICT || !database.isStandby();
+        boolean hasLeader = recency.mode() == Recency.Mode.STRICT || !database.store().isStandby();
         present.tables().setLocksReads(!isLocal && !isStandby() && hasLeader);
         if (!hasSnapshot) {
             present.tables().deferSnapshot();
@@ -194,7 +194,7 @@ final class TransactionBlock {
     long committedLsn() {
         if (isEarly) {
             early.await(() -> {});
-            committedLsn = database.lsn();
+            committedLsn = database.store().lsn();
             isEarly = false;
         }
         return committedLsn;
@@ -429,7 +429,7 @@ final class TransactionBlock {
         try {
             if (present != null) {
                 commit(present, hasty);
-                committedLsn = database.lsn();
+                committedLsn = database.store().lsn();
                 isEarly = early.isUnderWay();
             }
             settings.commit();

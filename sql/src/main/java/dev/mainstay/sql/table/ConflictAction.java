@@ -7,9 +7,9 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.execute.expression.Evaluators;
 import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.plan.tree.Plan;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Strength;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the ON CONFLICT clause of an INSERT: finds the row that has the new row's key, and updates
@@ -70,7 +70,7 @@ final class ConflictAction {
             }
         }
         if (transaction.isolation() == Isolation.SERIALIZABLE) {
-            transaction.expectPresent(key);
+            transaction.readSet().expectPresent(key);
         }
     }
 
@@ -97,7 +97,7 @@ final class ConflictAction {
                     SqlState.T_R_SERIALIZATION_FAILURE,
                     "could not serialize access due to concurrent delete");
         }
-        transaction.expectRevision(key, row.revision());
+        transaction.readSet().expectRevision(key, row.revision());
         var codec = writer.layout().codec();
         @Nullable Object[] before = new @Nullable Object[codec.columns()];
         codec.decodeAll(key, row.value(), row.offset(), before);

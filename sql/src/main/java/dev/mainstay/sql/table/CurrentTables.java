@@ -7,7 +7,7 @@ import dev.mainstay.sql.catalog.Relation.Constraint;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
-import dev.mainstay.sql.txn.Transaction.Row;
+import dev.mainstay.sql.txn.Row;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Strength;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ final class DeferrableKeys {
         if (keys.isConstrained(values)) {
             // The first writer of a key keeps it: the check of a later writer waits for this lock.
             var prefix = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
-            var _ = execution.transaction().lock(prefix, Strength.UPDATE, Transaction.Wait.NEVER);
+            var _ = execution.transaction().lock(prefix, Strength.UPDATE, Wait.NEVER);
             // The table may be altered while the check waits, since that leaves these entries as
             // they are.
             checks.queueCheck(constraint(keys.index()), 0, () -> check(keys, values));
@@ -57,7 +57,7 @@ final class DeferrableKeys {
     private void check(IndexKeys keys, @Nullable Object[] values) {
         var transaction = execution.transaction();
         var from = keys.prefix(new KeyBuilder(), values, values.length).toByteArray();
-        transaction.lock(from, Strength.UPDATE, Transaction.Wait.BLOCK);
+        transaction.lock(from, Strength.UPDATE, Wait.BLOCK);
         for (var rows = firstTwoRows(from); rows.size() > 1; ) {
             rows.forEach(row ->
                     transaction.writerLocks().awaitOwnerOfKey(row.bytes(), Strength.KEY_SHARE));

@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.kind.ForeignKeyAction;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.sql.type.ValueIdentity;
@@ -260,7 +261,7 @@ final class ForeignKeyChecks {
         // The table may have lost an index meanwhile.
         var now = Objects.requireNonNull(currentTables.find(child.oid()));
         return !children.find(
-                        new Reference(now, constraint), values, Transaction.Strength.KEY_SHARE)
+                        new Reference(now, constraint), values, Strength.KEY_SHARE)
                 .isEmpty();
     }
 

@@ -7,8 +7,8 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ForeignKeyMatch;
 import dev.mainstay.sql.row.KeyBuilder;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -122,7 +122,7 @@ final class ParentCheck {
                             : IndexKeys.rowKey(
                                     parent.table().storage(), entry, found.value(), found.offset());
             if (Arrays.equals(owner, row)) {
-                transaction.expectPresent(entry);
+                transaction.readSet().expectPresent(entry);
                 return true;
             }
             row = owner;

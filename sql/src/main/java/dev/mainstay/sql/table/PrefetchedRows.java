@@ -1,8 +1,8 @@
 package dev.mainstay.sql.table;
 
 import dev.mainstay.sql.execute.Rows;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Strength;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 

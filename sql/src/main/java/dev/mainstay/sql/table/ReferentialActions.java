@@ -10,9 +10,9 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.table.ForeignKeyChecks.Reference;
-import dev.mainstay.sql.txn.Transaction.Row;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Row;
+import dev.mainstay.sql.txn.Strength;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.Key;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -284,7 +284,7 @@ final class ReferentialActions {
                 var now = read(layout, candidate);
                 if (now != null && test.test(now.row)) {
                     if (strength != Strength.KEY_SHARE) {
-                        transaction.expectRevision(now.key, now.stored.revision());
+                        transaction.readSet().expectRevision(now.key, now.stored.revision());
                     }
                     found.add(now);
                 } else {

@@ -4,11 +4,11 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.LockWaitPolicy;
 import dev.mainstay.sql.plan.tree.Recheck;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Row;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Row;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Wait;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -148,9 +148,9 @@ final class RowLock {
     /// Adds the locked version, if there is one, to the transaction's read set.
     void recordVersion() {
         if (newest != null && taken == Strength.KEY_SHARE) {
-            transaction.expectPresent(key);
+            transaction.readSet().expectPresent(key);
         } else if (newest != null) {
-            transaction.expectRevision(key, newest.revision());
+            transaction.readSet().expectRevision(key, newest.revision());
         }
     }
 

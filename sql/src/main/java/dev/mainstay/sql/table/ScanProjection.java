@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.row.RowFormat;
 import dev.mainstay.sql.txn.KeyCursor;
-import dev.mainstay.sql.txn.Transaction.Row;
+import dev.mainstay.sql.txn.Row;
 import dev.mainstay.sql.type.PgRecord;
 import org.jspecify.annotations.Nullable;
 

@@ -51,7 +51,7 @@ public final class StoredSizes implements TableSizes {
     @Override
     public long roughBytes(Relation table) {
         var prefix = TableLayout.prefix(table.storage());
-        return database.sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
+        return database.store().sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
     }
 
     @Override
@@ -60,7 +60,7 @@ public final class StoredSizes implements TableSizes {
     }
 
     private int pages(byte[] prefix) {
-        long bytes = database.sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
+        long bytes = database.store().sizeOf(prefix, IndexKeys.endOfPrefix(prefix));
         if (bytes == 0) {
             // The estimate overlooks small ranges.
             bytes = sample(prefix).bytes;
@@ -91,7 +91,7 @@ public final class StoredSizes implements TableSizes {
     private Sample sample(byte[] prefix) {
         long rows = 0;
         long bytes = 0;
-        try (var view = database.open();
+        try (var view = database.store().open();
                 var cursor = view.records(prefix, IndexKeys.endOfPrefix(prefix), false)) {
             while (rows <= SAMPLE_ROWS && bytes < SAMPLE_BYTES && cursor.next()) {
                 rows++;

@@ -11,10 +11,10 @@ import dev.mainstay.sql.plan.tree.Plan;
 import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.row.KeyBuilder;
 import dev.mainstay.sql.service.TableActivity.Kind;
+import dev.mainstay.sql.txn.Isolation;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Wait;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -257,7 +257,7 @@ final class TableWriter {
             transaction.writerLocks().checkNotSeenFree(key, owner);
             throw duplicateKey(keys, values);
         }
-        transaction.expectAbsent(key);
+        transaction.readSet().expectAbsent(key);
     }
 
     private SqlException duplicateKey(IndexKeys keys, @Nullable Object[] values) {

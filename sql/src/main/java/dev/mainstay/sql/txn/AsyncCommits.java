@@ -3,7 +3,6 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.txn.ReplicatedStore.Answer;
 import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.sql.txn.SessionAsyncCommits.Author;
-import dev.mainstay.sql.txn.Transaction.Isolation;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.statemachine.command.Command.Expect;
 import dev.mainstay.statemachine.command.Command.Write;
@@ -45,7 +44,7 @@ final class AsyncCommits {
     /// @param session whose earlier commits this one must not survive
     /// @param author null if it has to wait for the majority
     Answer commit(
-            StoreTransaction transaction,
+            Transaction transaction,
             Effects effects,
             SessionAsyncCommits session,
             @Nullable Author author) {
@@ -77,7 +76,7 @@ final class AsyncCommits {
         return replica.commitForClient(isAfterOthers ? fenced : effects);
     }
 
-    private boolean isDecided(StoreTransaction transaction, Effects effects) {
+    private boolean isDecided(Transaction transaction, Effects effects) {
         if (transaction.isolation() == Isolation.SERIALIZABLE || !effects.ranges().isEmpty()) {
             return false;
         }
@@ -111,9 +110,7 @@ final class AsyncCommits {
 
     /// The weakest lock that keeps an expectation true.
     private static int mode(Expect expect) {
-        return expect instanceof Expect.Present
-                ? Transaction.Strength.KEY_SHARE.mode()
-                : Transaction.Strength.SHARE.mode();
+        return expect instanceof Expect.Present ? Strength.KEY_SHARE.mode() : Strength.SHARE.mode();
     }
 
     private boolean isMet(Expect expect) {
@@ -137,7 +134,7 @@ final class AsyncCommits {
     }
 
     private Answer promise(
-            StoreTransaction transaction,
+            Transaction transaction,
             Effects effects,
             SessionAsyncCommits session,
             Author author,

@@ -69,7 +69,7 @@ public final class DeadRanges {
                     value.get(to);
                     // First: it would not be relied on once it is an own write. The transaction may
                     // have committed since the note was read.
-                    transaction.expectPresent(notes.key());
+                    transaction.readSet().expectPresent(notes.key());
                     transaction.delete(notes.key());
                     transaction.put(key(LEFT, from(notes.key())), to);
                 }

@@ -1,6 +1,5 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
@@ -216,24 +215,12 @@ public final class LeaderLocks {
         boolean isLeaseOver = false;
         for (var owner : owners) {
             if (lease != null && !isLeaseOver && !owner.isLost()) {
-                annul(lease, owner);
+                Annulment.await(replica, lease, owner);
                 isLeaseOver = true;
             }
-            owner.guarded.forEach(id -> annul(id, owner));
+            owner.guarded.forEach(id -> Annulment.await(replica, id, owner));
         }
         owners.forEach(Owner::release);
-    }
-
-    private void annul(TxnId id, Owner owner) {
-        while (!owner.isLost()) {
-            try {
-                replica.annul(id);
-                return;
-            } catch (SqlException _) {
-                // As long as this node leads, somebody may rely on the annulment.
-                LockSupport.parkNanos(TURN_NANOS);
-            }
-        }
     }
 
     /// An owner in this node's lock table.

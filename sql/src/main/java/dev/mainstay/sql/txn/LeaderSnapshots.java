@@ -34,7 +34,7 @@ public final class LeaderSnapshots {
         if (term == 0) {
             return false;
         }
-        var views = ((StoreTransaction) transaction).views;
+        var views = transaction.views();
         if (views.assumed != null && views.assumed.term != term) {
             checkCatalog(views.assumed);
         }
@@ -58,7 +58,7 @@ public final class LeaderSnapshots {
     /// For a statement of [#beginStatement] that has failed: throws 40001 if a stale snapshot may
     /// be the cause, and 57P03 if nobody can tell.
     public void checkError(Transaction transaction) {
-        var assumed = ((StoreTransaction) transaction).views.assumed;
+        var assumed = transaction.views().assumed;
         if (assumed != null && !isProven(assumed)) {
             replica.open(Recency.STRICT).close();
             if (replica.term() != assumed.term) {

@@ -28,7 +28,7 @@ final class PendingLocks {
     }
 
     /// False if the lock must be taken here and now.
-    boolean add(Key key, Transaction.Strength strength, @Nullable Runnable clash) {
+    boolean add(Key key, Strength strength, @Nullable Runnable clash) {
         if (!locks.takeSoon(new LockRequest(key, strength.mode()))) {
             return false;
         }

@@ -13,8 +13,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What a transaction relied on, to be checked when its commit is applied. One thread.
-final class ReadSet {
+public final class ReadSet {
 
+    private final ReplicatedStore replica;
+    private final WriteBuffer buffer;
     private final PrivateRanges fresh;
     private final Map<Key, Expect> keys = new HashMap<>();
     private final List<KeyRange> ranges = new ArrayList<>();
@@ -34,8 +36,46 @@ final class ReadSet {
     record State(int changes, int ranges, long rangesAt) {}
 
     /// @param fresh nobody else changes what lies there
-    ReadSet(PrivateRanges fresh) {
+    ReadSet(ReplicatedStore replica, WriteBuffer buffer, PrivateRanges fresh) {
+        this.replica = replica;
+        this.buffer = buffer;
         this.fresh = fresh;
+    }
+
+    /// Makes the commit fail with 40001 unless the key's newest version still has `revision`. Does
+    /// nothing for revision 0, which stands for the transaction's own write.
+    public void expectRevision(byte[] key, long revision) {
+        if (revision != 0) {
+            on(new Expect.AtRevision(Key.wrap(key), revision));
+        }
+    }
+
+    /// Makes the commit fail with 40001 if the key is inserted, changed or deleted from now on.
+    public void expectSeen(byte[] key) {
+        if (buffer.get(key) == null) {
+            onRecord(key, replica.record(key));
+        }
+    }
+
+    /// Makes the commit fail with 40001 unless the key still exists.
+    public void expectPresent(byte[] key) {
+        if (buffer.get(key) == null) {
+            on(new Expect.Present(Key.wrap(key)));
+        }
+    }
+
+    /// Makes the commit fail with 40001 if the key exists.
+    public void expectAbsent(byte[] key) {
+        if (buffer.get(key) == null) {
+            on(new Expect.Absent(Key.wrap(key)));
+        }
+    }
+
+    /// Makes the commit fail with 40001 if anything in the range changes from now on.
+    public void expectUnchanged(byte[] from, byte[] to) {
+        try (var now = replica.open()) {
+            onRange(new KeyRange(Key.wrap(from), Key.wrap(to)), now.position().revision());
+        }
     }
 
     /// What is known to be so before the commit says it.
@@ -58,13 +98,11 @@ final class ReadSet {
     ///
     /// @param known what the view shows of the key
     static void checkUnchanged(
-            byte @Nullable [] record, byte @Nullable [] known, Transaction.Strength strength) {
+            byte @Nullable [] record, byte @Nullable [] known, Strength strength) {
         if (revision(record) != revision(known)
-                && (strength.mode() > Transaction.Strength.KEY_SHARE.mode() || record == null)) {
+                && (strength.mode() > Strength.KEY_SHARE.mode() || record == null)) {
             // PostgreSQL names a deletion only to a statement that writes the row.
-            boolean isWriter =
-                    strength == Transaction.Strength.REMOVAL
-                            || strength == Transaction.Strength.REWRITE;
+            boolean isWriter = strength == Strength.REMOVAL || strength == Strength.REWRITE;
             throw broken(record == null && isWriter ? "delete" : "update");
         }
     }

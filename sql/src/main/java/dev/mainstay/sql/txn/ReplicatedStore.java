@@ -12,9 +12,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated store as transactions need it: what the node puts under [StoreDatabase].
-/// Blocking, any thread. Failures are `SqlException`s: 57P03 when nothing can be proven or proposed
-/// now, 08007 when the outcome is unknown.
+/// The replicated store as transactions need it: what the node puts under [Database]. Blocking, any
+/// thread. Failures are `SqlException`s: 57P03 when nothing can be proven or proposed now, 08007
+/// when the outcome is unknown.
 public interface ReplicatedStore {
 
     /// A view that is as new as it must be; waits for it.
@@ -26,7 +26,8 @@ public interface ReplicatedStore {
         open(Recency.STRICT).close();
     }
 
-    /// See [Database#allows].
+    /// Whether every member of the cluster knows the feature. Once true, the answer stays true.
+    /// Does not wait.
     boolean allows(Feature feature);
 
     /// Waits until the members of a new cluster have agreed on a format with SQL; 57P03 if they do
@@ -70,6 +71,11 @@ public interface ReplicatedStore {
     /// that nobody else has led meanwhile.
     long term();
 
+    /// Whether this node does not lead, and so refuses writes with 25006.
+    default boolean isStandby() {
+        return term() == 0;
+    }
+
     /// The term of the last leader before this node, which leads in `term`; 0 if that is not known.
     long termBefore(long term);
 
@@ -92,10 +98,13 @@ public interface ReplicatedStore {
     /// See [Database#countElsewhere].
     byte[] countElsewhere(byte[] question);
 
-    /// See [Database#awaitCopies].
+    /// Waits until the standbys that the rule names have everything committed here so far. Returns
+    /// false if the wait was given up.
+    ///
+    /// @param goesOn polled during the wait; false gives up
     boolean awaitCopies(SyncStandbyRule copies, BooleanSupplier goesOn);
 
-    /// See [Database#waitedForCopies].
+    /// Records how long one commit spent in all its calls of [#awaitCopies].
     default void waitedForCopies(long nanos) {}
 
     /// Waits until this node shows what it knew to be committed when it was called.

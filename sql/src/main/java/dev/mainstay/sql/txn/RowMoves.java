@@ -25,7 +25,7 @@ public final class RowMoves {
     /// Notes deleted by one command.
     private static final int PIECE = 5_000;
 
-    private final StoreTransaction transaction;
+    private final Transaction transaction;
     private final ReplicatedStore replica;
     private final PrivateRanges fresh;
 
@@ -37,7 +37,7 @@ public final class RowMoves {
 
     private record Change(Key key, @Nullable Key before) {}
 
-    RowMoves(StoreTransaction transaction, ReplicatedStore replica, PrivateRanges fresh) {
+    RowMoves(Transaction transaction, ReplicatedStore replica, PrivateRanges fresh) {
         this.fresh = fresh;
         this.transaction = transaction;
         this.replica = replica;
@@ -136,13 +136,13 @@ public final class RowMoves {
     public boolean endsInCode(byte[] row) {
         var own = transaction.buffer.get(row);
         return own != null
-                && own.depth() > transaction.views.depth()
+                && own.depth() > transaction.views().depth()
                 && !fresh.contains(row)
                 && ReadSet.revision(replica.record(row)) > snapshotRevision();
     }
 
     private long snapshotRevision() {
-        return transaction.views.seen().view().position().revision();
+        return transaction.views().seen().view().position().revision();
     }
 
     private static byte[] key(byte[] row) {

@@ -1,7 +1,5 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.LockStatus;
 import dev.mainstay.sql.txn.lock.LockTable;

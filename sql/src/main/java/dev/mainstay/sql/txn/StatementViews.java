@@ -1,6 +1,5 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.txn.Transaction.Snapshot;
 import dev.mainstay.statemachine.mvcc.ReadView;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,16 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /// What the statements of a transaction see: the present one, and those that go on later. One
 /// thread.
-final class StatementViews {
-
-    /// A view and the commands whose writes show.
-    record Seen(ReadView view, int command) implements Snapshot {}
+public final class StatementViews {
 
     /// A statement that waits for code within it.
-    private record Waiting(Seen seen, boolean isKept) implements Snapshot {}
+    public record Outer(StatementSnapshot seen, boolean isKept) {}
 
-    private final List<Seen> kept = new ArrayList<>();
-    private @Nullable Seen seen;
+    private final List<StatementSnapshot> kept = new ArrayList<>();
+    private @Nullable StatementSnapshot seen;
 
     /// Whether others than the present statement need its view.
     private boolean isKept;
@@ -45,7 +41,7 @@ final class StatementViews {
     }
 
     /// Any thread.
-    long ageNanos() {
+    public long ageNanos() {
         long since = sinceNanos;
         return since == 0 ? 0 : System.nanoTime() - since;
     }
@@ -54,7 +50,7 @@ final class StatementViews {
     ///
     /// @param next for what the transaction still does; null if it can read no other state
     void expire(@Nullable ReadView next) {
-        int command = seen == null ? 0 : seen.command;
+        int command = seen == null ? 0 : seen.command();
         close();
         isKept = false;
         isExpired = next == null;
@@ -63,7 +59,12 @@ final class StatementViews {
         }
     }
 
-    Seen seen() {
+    /// Returns the LSN up to which the current statement sees commits.
+    public long seenLsn() {
+        return seen().view().position().lsn();
+    }
+
+    StatementSnapshot seen() {
         if (isExpired) {
             throw SnapshotTooOld.error();
         }
@@ -75,7 +76,7 @@ final class StatementViews {
 
     /// Another command with the same view.
     void show(int command) {
-        seen = new Seen(seen().view, command);
+        seen = new StatementSnapshot(seen().view(), command);
     }
 
     void begin(ReadView view, int command) {
@@ -83,14 +84,14 @@ final class StatementViews {
         if (kept.isEmpty() && entered == 0) {
             sinceNanos = System.nanoTime();
         }
-        seen = new Seen(view, command);
+        seen = new StatementSnapshot(view, command);
         isKept = false;
         isProvisional = false;
     }
 
     private void closePresent() {
         if (seen != null && !isKept) {
-            seen.view.close();
+            seen.view().close();
         }
     }
 
@@ -98,14 +99,17 @@ final class StatementViews {
     @SuppressWarnings("ReferenceEquality") // a view is what it is
     SharedView share() {
         keep();
-        var raw = seen().view;
+        var raw = seen().view();
         var shared = new SharedView(raw);
-        kept.replaceAll(one -> one.view == raw ? new Seen(shared.owner(), one.command) : one);
-        seen = new Seen(shared.owner(), seen().command);
+        kept.replaceAll(one ->
+                one.view() == raw ? new StatementSnapshot(shared.owner(), one.command()) : one);
+        seen = new StatementSnapshot(shared.owner(), seen().command());
         return shared;
     }
 
-    Snapshot keep() {
+    /// Returns the current snapshot and keeps it until the transaction ends, for a portal that
+    /// continues later with [#resume].
+    public StatementSnapshot keep() {
         if (!isKept) {
             kept.add(seen());
             isKept = true;
@@ -113,11 +117,11 @@ final class StatementViews {
         return seen();
     }
 
-    void resume(Snapshot snapshot) {
+    public void resume(StatementSnapshot snapshot) {
         if (seen != null && !isKept) {
             kept.add(seen);
         }
-        seen = (Seen) snapshot;
+        seen = snapshot;
         isKept = true;
     }
 
@@ -131,27 +135,28 @@ final class StatementViews {
         return entered > 0 || !kept.isEmpty();
     }
 
-    Snapshot enter() {
-        var outer = new Waiting(seen(), isKept);
+    /// Interrupts the current statement for a function or trigger. Other statements may begin and
+    /// end until [#leave] returns to the interrupted one.
+    public Outer enter() {
+        var outer = new Outer(seen(), isKept);
         entered++;
         isKept = true;
         return outer;
     }
 
     @SuppressWarnings("ReferenceEquality") // a view is what it is
-    void leave(Snapshot outer) {
-        var waiting = (Waiting) outer;
+    public void leave(Outer outer) {
         entered--;
-        if (seen != null && seen.view != waiting.seen.view) {
+        if (seen != null && seen.view() != outer.seen.view()) {
             closePresent();
         }
-        seen = waiting.seen;
-        isKept = waiting.isKept;
+        seen = outer.seen;
+        isKept = outer.isKept;
     }
 
     void close() {
         closePresent();
-        kept.forEach(one -> one.view.close());
+        kept.forEach(one -> one.view().close());
         kept.clear();
         sinceNanos = 0;
         seen = null;

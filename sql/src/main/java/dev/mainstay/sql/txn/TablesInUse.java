@@ -1,7 +1,5 @@
 package dev.mainstay.sql.txn;
 
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import dev.mainstay.statemachine.mvcc.Key;
@@ -16,7 +14,7 @@ import java.util.Set;
 /// locked a table it must make sure that the table is still the one that it has planned for. From
 /// then on the lock keeps out all DDL that matters to it.
 public final class TablesInUse {
-    private final StoreTransaction transaction;
+    private final Transaction transaction;
     private final ReplicatedStore replica;
     private final OwnedLocks locks;
     private final ReadSet reliance;
@@ -35,7 +33,7 @@ public final class TablesInUse {
 
     private boolean locksReads;
 
-    TablesInUse(StoreTransaction transaction, ReplicatedStore replica, ReadSet reliance) {
+    TablesInUse(Transaction transaction, ReplicatedStore replica, ReadSet reliance) {
         this.transaction = transaction;
         this.replica = replica;
         this.locks = transaction.locks;
@@ -135,20 +133,20 @@ public final class TablesInUse {
                 isLockNewer && transaction.isolation() == Isolation.READ_COMMITTED && isBehind();
         isLockNewer = false;
         if (isRenewed) {
-            transaction.views.begin(replica.open(), transaction.seenCommand());
+            transaction.views().begin(replica.open(), transaction.seenCommand());
         }
         return isRenewed;
     }
 
     /// Whether this node has applied anything since the present snapshot.
     private boolean isBehind() {
-        return replica.lsn() > transaction.views.seen().view().position().lsn();
+        return replica.lsn() > transaction.views().seen().view().position().lsn();
     }
 
     /// The transaction has only looked at the catalog so far. Its next statement takes the snapshot
     /// that REPEATABLE READ and SERIALIZABLE keep.
     public void deferSnapshot() {
-        transaction.views.makeProvisional();
+        transaction.views().makeProvisional();
     }
 
     /// Whether the present statement may begin again with a newer snapshot: with READ COMMITTED, or

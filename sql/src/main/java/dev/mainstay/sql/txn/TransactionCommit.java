@@ -4,11 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.ReplicatedStore.Answer;
 import dev.mainstay.sql.txn.ReplicatedStore.Effects;
-import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.statemachine.command.TxnId;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +14,10 @@ final class TransactionCommit {
     /// So many leaders may come and go during one commit.
     private static final int TERMS_MAX = 5;
 
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
     private final ReplicatedStore replica;
     private final LocalTransactionIds numbers;
     private final IdempotentAttempts attempts;
-    private final StoreTransaction transaction;
+    private final Transaction transaction;
     private @Nullable IdempotentAttempt attempt;
 
     /// @param attempt null unless the client has given the transaction an idempotency key
@@ -30,7 +25,7 @@ final class TransactionCommit {
             ReplicatedStore replica,
             LocalTransactionIds numbers,
             IdempotentAttempts attempts,
-            StoreTransaction transaction,
+            Transaction transaction,
             @Nullable IdempotentAttempt attempt) {
         this.replica = replica;
         this.numbers = numbers;
@@ -109,7 +104,7 @@ final class TransactionCommit {
     }
 
     private SqlException conflict() {
-        return transaction.isolation() == Transaction.Isolation.SERIALIZABLE
+        return transaction.isolation() == Isolation.SERIALIZABLE
                 ? ReadSet.readsChanged()
                 : ReadSet.broken("update");
     }
@@ -142,22 +137,11 @@ final class TransactionCommit {
                 .name("sql-undecided")
                 .start(() -> {
                     try {
-                        annul(id, holder);
+                        Annulment.await(replica, id, holder);
                     } finally {
                         holder.release();
                         decided.complete(true);
                     }
                 });
-    }
-
-    private void annul(TxnId id, LockOwner holder) {
-        while (!holder.isLost()) {
-            try {
-                replica.annul(id);
-                return;
-            } catch (SqlException _) {
-                LockSupport.parkNanos(RETRY_NANOS);
-            }
-        }
     }
 }

@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
+import dev.mainstay.sql.txn.Database;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
-import dev.mainstay.sql.txn.StoreDatabase;
 import dev.mainstay.sql.txn.Transaction;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class SessionCatalogTest {
 
-    private final StoreDatabase database = MemoryReplica.database();
+    private final Database database = MemoryReplica.database();
     private final CatalogStore store = new CatalogStore();
 
     /// A session with its transaction.
@@ -21,7 +22,7 @@ class SessionCatalogTest {
         Transaction transaction = begin();
 
         private Transaction begin() {
-            var begun = database.begin(Transaction.Isolation.READ_COMMITTED, false, 0);
+            var begun = database.begin(Isolation.READ_COMMITTED, false, 0);
             begun.beginStatement(true);
             return begun;
         }

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
 import dev.mainstay.sql.txn.lock.LockOwner;
 import dev.mainstay.sql.txn.lock.LockRequest;
 import dev.mainstay.sql.txn.lock.TableLockMode;
@@ -31,8 +28,8 @@ class LeaderLocksTest {
 
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final StoreDatabase leader = first.newDatabase();
-    private final StoreDatabase follower = second.newDatabase();
+    private final Database leader = first.newDatabase();
+    private final Database follower = second.newDatabase();
 
     @BeforeEach
     void createTable() {
@@ -41,21 +38,21 @@ class LeaderLocksTest {
         leader.commit(transaction);
     }
 
-    private static Transaction begin(StoreDatabase database) {
+    private static Transaction begin(Database database) {
         var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         return transaction;
     }
 
     /// One that has written a row, as the engine does it.
-    private static Transaction writer(StoreDatabase database) {
+    private static Transaction writer(Database database) {
         var transaction = begin(database);
         assertThat(transaction.relyOnTable(7, DESCRIPTOR)).isTrue();
         transaction.put(ROW, new byte[] {1});
         return transaction;
     }
 
-    private static void assertFails(StoreDatabase database, Transaction transaction) {
+    private static void assertFails(Database database, Transaction transaction) {
         assertThatThrownBy(() -> database.commit(transaction))
                 .isInstanceOfSatisfying(
                         SqlException.class,
@@ -68,7 +65,7 @@ class LeaderLocksTest {
         changeLeader();
     }
 
-    private static boolean isFree(StoreDatabase database, byte[] row) {
+    private static boolean isFree(Database database, byte[] row) {
         var transaction = begin(database);
         boolean isFree = transaction.lock(row, Strength.UPDATE, Wait.NEVER);
         database.rollback(transaction);

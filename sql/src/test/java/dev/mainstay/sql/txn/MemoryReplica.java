@@ -62,7 +62,7 @@ public final class MemoryReplica implements ReplicatedStore {
 
     private volatile boolean isDeposed;
 
-    private @Nullable StoreDatabase database;
+    private @Nullable Database database;
     private @Nullable IntFunction<LockOwner> way;
     private final ReplayControl replay = new ReplayControl(this::open, () -> term() != 0);
     private UnaryOperator<byte[]> counting = question -> question;
@@ -87,13 +87,13 @@ public final class MemoryReplica implements ReplicatedStore {
     }
 
     /// A new database, with locks, over a new replica.
-    public static StoreDatabase database() {
+    public static Database database() {
         return new MemoryReplica().newDatabase();
     }
 
     /// The database of this node; only one.
-    public StoreDatabase newDatabase() {
-        database = new StoreDatabase(this);
+    public Database newDatabase() {
+        database = new Database(this);
         return database;
     }
 

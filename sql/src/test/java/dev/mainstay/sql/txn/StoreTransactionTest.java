@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,10 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class StoreTransactionTest {
+class TransactionTest {
 
     private final MemoryReplica replica = new MemoryReplica();
-    private final StoreDatabase database = replica.newDatabase();
+    private final Database database = replica.newDatabase();
 
     private Transaction begin(Isolation isolation) {
         var transaction = database.begin(isolation, false, 0);

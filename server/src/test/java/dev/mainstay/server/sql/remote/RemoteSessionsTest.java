@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import dev.mainstay.sql.error.SqlException;
+import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Feature;
+import dev.mainstay.sql.txn.Isolation;
 import dev.mainstay.sql.txn.MemoryReplica;
 import dev.mainstay.sql.txn.SessionLocks;
-import dev.mainstay.sql.txn.StoreDatabase;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
-import dev.mainstay.sql.txn.Transaction.Isolation;
-import dev.mainstay.sql.txn.Transaction.Strength;
-import dev.mainstay.sql.txn.Transaction.Wait;
+import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.storage.ByteCursor;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
@@ -51,8 +51,8 @@ class RemoteSessionsTest {
     private final LeaderLink link = new LeaderLink(7, _ -> channel, eventLoop);
     private final MemoryReplica first = new MemoryReplica();
     private final MemoryReplica second = new MemoryReplica(first).standby();
-    private final StoreDatabase leader = first.newDatabase();
-    private final StoreDatabase follower = second.newDatabase();
+    private final Database leader = first.newDatabase();
+    private final Database follower = second.newDatabase();
 
     @BeforeEach
     void open() throws IOException {
@@ -82,14 +82,14 @@ class RemoteSessionsTest {
         eventLoop.shutdown();
     }
 
-    private static Transaction begin(StoreDatabase database) {
+    private static Transaction begin(Database database) {
         var transaction = database.begin(Isolation.READ_COMMITTED, false, 0);
         transaction.beginStatement(true);
         return transaction;
     }
 
     /// One that has locked its table, as every writer has before its first row.
-    private static Transaction writer(StoreDatabase database) {
+    private static Transaction writer(Database database) {
         var transaction = begin(database);
         assertThat(transaction.relyOnTable(7, new byte[] {'c', 'r', 7})).isTrue();
         return transaction;

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 /// A set of modes is an `int` with the bit `1 << mode` for each.
 ///
 /// @param mode of a table 1 (ACCESS SHARE) to 8 (ACCESS EXCLUSIVE), as PostgreSQL counts; of
-///   anything else that of a [Transaction.Strength]
+///   anything else that of a [Strength]
 public record LockRequest(Key key, int mode) {
     public static final byte TABLE = 0;
     public static final byte ADVISORY = 1;

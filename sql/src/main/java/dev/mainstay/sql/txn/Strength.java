@@ -1,0 +1,26 @@
+package dev.mainstay.sql.txn;
+
+/// PostgreSQL's four row locks, and three modes that order a check of a unique key behind the open
+/// writers of the row that has the key.
+public enum Strength {
+    /// Waits for REWRITE and REMOVAL, but not for a transaction that has only locked the row.
+    EXISTENCE(0),
+    KEY_SHARE(1),
+    SHARE(2),
+    NO_KEY_UPDATE(3),
+    UPDATE(4),
+    /// UPDATE, held by a transaction that deletes the row or changes a key of it.
+    REMOVAL(5),
+    /// NO_KEY_UPDATE, held by a transaction that updates the row.
+    REWRITE(6);
+
+    private final int mode;
+
+    Strength(int mode) {
+        this.mode = mode;
+    }
+
+    int mode() {
+        return mode;
+    }
+}
