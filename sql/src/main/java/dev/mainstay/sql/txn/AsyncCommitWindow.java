@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// How much a change of leader may take of what was committed early on this node: what was
-/// committed within the time that PostgreSQL's default settings allow to a crash, three times
-/// `wal_writer_delay`. Any thread.
+/// Bounds how many asynchronous commits of this node a change of leader can lose: by count, by
+/// bytes, and by the time that PostgreSQL's defaults allow a crash to lose (three times
+/// `wal_writer_delay`). Thread-safe.
 final class AsyncCommitWindow {
 
     static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(600);
@@ -14,18 +14,18 @@ final class AsyncCommitWindow {
     private static final int COUNT_MAX = 20_000;
     private static final long BYTES_MAX = 16 << 20;
 
-    /// Guarded by `this`, as the next: in the order of their beginning.
+    /// The commits in flight, oldest first. Guarded by `this`, like `bytes`.
     private final ArrayDeque<Place> open = new ArrayDeque<>();
 
     private long bytes;
 
-    /// One commit that is under way.
+    /// One commit in flight.
     static final class Place {
 
         private final long since;
         private final long size;
 
-        /// Volatile: set by whoever hears what became of it.
+        /// Volatile: set by the thread that learns the commit's outcome.
         private volatile boolean isOver;
 
         private Place(long since, long size) {
@@ -38,9 +38,10 @@ final class AsyncCommitWindow {
         }
     }
 
-    /// Null if a commit has to wait for the majority now.
+    /// Admits a commit. Returns null if the window is full, so that the commit must wait for the
+    /// majority.
     ///
-    /// @param now as [System#nanoTime]
+    /// @param now from [System#nanoTime]
     synchronized @Nullable Place enter(long size, long now) {
         for (var first = open.peek(); first != null && first.isOver; first = open.peek()) {
             bytes -= open.remove().size;

@@ -10,22 +10,23 @@ import dev.mainstay.statemachine.mvcc.Key;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import org.jspecify.annotations.Nullable;
 
-/// Commits that return before a majority has them, for `synchronous_commit = off`.
+/// Asynchronous commit (`synchronous_commit = off`): COMMIT returns before a majority has the
+/// entry. Thread-safe.
 ///
-/// The leader can promise one when it holds locks on all that the commit relies on: nobody else can
-/// change that before it is applied, since the locks stay until then. So only a change of leader
-/// can lose it, and then all that the log has behind it is lost too. Nobody else sees it before a
-/// majority has it. What cannot be promised waits for the majority.
+/// The leader commits asynchronously only if the transaction holds a lock on everything in its read
+/// set. The locks stay until the commit is applied, so it cannot conflict. Only a change of leader
+/// can lose it, and then all later entries of the log are lost too. Other sessions do not see it
+/// before a majority has it. A commit that does not qualify waits for the majority.
 ///
-/// All of it is void in another term. Proposed again there, it could come behind a commit that was
-/// acknowledged later. Any thread.
+/// An asynchronous commit is void in any other term. If it were proposed again there, it could be
+/// ordered after a commit that was acknowledged later.
 final class AsyncCommits {
 
-    /// How much one may replace. 256 commands make an entry of the log at most, and so many fit
-    /// whatever else it holds: none of them is put off to the next one.
+    /// The most bytes that one asynchronous commit may write or overwrite. A log entry has at most
+    /// 256 commands, and 256 of this size always fit, so none is postponed to the next entry.
     private static final long REPLACED_MAX = 128 << 10;
 
-    /// What the store counts for each key that is replaced, or a little more.
+    /// An upper bound of the overhead that the store charges for each overwritten key.
     private static final long KEY_BYTES = 256;
 
     private static final long ROWS_OF_KEY = 6;
@@ -39,17 +40,18 @@ final class AsyncCommits {
         this.numbers = numbers;
     }
 
-    /// Commits, early if that can be.
+    /// Commits the effects, asynchronously if possible.
     ///
-    /// @param session whose earlier commits this one must not survive
-    /// @param author null if it has to wait for the majority
+    /// @param session the session's earlier asynchronous commits; this commit must fail if one of
+    ///   them is lost
+    /// @param author null for a synchronous commit
     Answer commit(
             Transaction transaction,
             Effects effects,
             SessionAsyncCommits session,
             @Nullable Author author) {
         if (author == null && !session.isUnderWay()) {
-            // What is no longer under way may have been lost.
+            // A commit that is no longer in flight may have been lost.
             session.checkNothingLost();
             return replica.commitForClient(effects);
         }
@@ -103,12 +105,12 @@ final class AsyncCommits {
         return size(effects) <= REPLACED_MAX;
     }
 
-    /// Other keys are changed without locks.
+    /// Only table rows are protected by locks; other keys change without them.
     private static boolean isRow(Key key) {
         return key.length() > 0 && key.bytes()[0] == Keyspace.TABLE;
     }
 
-    /// The weakest lock that keeps an expectation true.
+    /// Returns the weakest lock mode that keeps an expectation true.
     private static int mode(Expect expect) {
         return expect instanceof Expect.Present ? Strength.KEY_SHARE.mode() : Strength.SHARE.mode();
     }

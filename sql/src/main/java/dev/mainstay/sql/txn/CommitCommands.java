@@ -13,11 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// A transaction's effects as commands for the log: one, or, if that would be too large, parts that
-/// must be applied in any order before the last.
+/// Turns a transaction's effects into log commands. Usually that is one `Commit`. Large effects are
+/// split into `Stage` commands, which must all be applied, in any order, before the `Commit`.
 public final class CommitCommands {
 
-    /// Well below what an entry takes.
+    /// The size of one part, well below the limit of a log entry.
     private static final long PART_BYTES = 700 << 10;
 
     private static final int OVERHEAD = 16;
@@ -36,8 +36,10 @@ public final class CommitCommands {
         this.ids = ids;
     }
 
-    /// @param since the revision that goes with first attempts
-    /// @param ids fresh numbers of transactions, for the parts
+    /// Returns the commands, with the commit last.
+    ///
+    /// @param since the value for `Command.since`
+    /// @param ids supplies new transaction ids for the parts
     public static List<Command> of(ReplicatedStore.Effects effects, long since, LongSupplier ids) {
         return new CommitCommands(effects, since, ids).split();
     }
@@ -88,8 +90,8 @@ public final class CommitCommands {
         }
     }
 
-    /// Parts are found by the transaction's number. Two tries that a client has sent with the same
-    /// key share it, and would mix them.
+    /// Staged parts are found by the transaction's id. Two attempts with the same idempotency key
+    /// can share an id, and their parts would get mixed.
     private void checkCanBeParted() {
         if (effects.id().high() != 0) {
             throw new SqlException(

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.txn;
 
-/// Whoever knows in which transaction the present statement of a session runs.
+/// Supplies the transaction in which a session's current statement runs.
 @FunctionalInterface
 public interface CurrentTransaction {
     Transaction transaction();

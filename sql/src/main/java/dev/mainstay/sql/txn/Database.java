@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Transactions over a [ReplicatedStore], with this node's locks. Any thread.
+/// Begins and ends the transactions of one node, on top of a [ReplicatedStore]. Also owns what
+/// these transactions share: locks, exported snapshots and counters. Thread-safe.
 public final class Database {
 
     private static final long BLOCK_MAX = 1_024;
@@ -31,10 +32,10 @@ public final class Database {
     private final AsyncCommits promised;
     private final ExportedViews exported = new ExportedViews();
 
-    /// Guarded by itself: what is left of the numbers taken from the log.
+    /// For each counter, the unused rest of the block reserved through the log. Guarded by itself.
     private final Map<Key, Block> blocks = new HashMap<>();
 
-    /// When notes of moved rows are deleted next, and up to which revision. Only for [#tidy].
+    /// When [RowMoves] markers are deleted next, and up to which revision. Used only by [#tidy].
     private long movesDue = System.nanoTime();
 
     private long movesUntil;
@@ -73,21 +74,21 @@ public final class Database {
                 LockTable.nanos(lockTimeoutMillis));
     }
 
-    /// The locks of a new session, which closes them at its end.
+    /// Creates the lock state of a new session, which must close it when it ends.
     public SessionLocks newSession(int processId) {
         return new SessionLocks(owners, processId);
     }
 
-    /// For the transactions of other nodes, while this one leads.
+    /// Returns the locks that this node grants while it leads.
     public LeaderLocks locks() {
         return locks;
     }
 
-    /// Deletes some of what failed transactions and dropped tables left; false when nothing is
-    /// left. For the node that leads, one thread at a time.
+    /// Deletes a batch of what failed transactions and dropped tables left behind. Returns false
+    /// when nothing is left. Called on the leader, by one thread at a time.
     public boolean tidy() {
         if (!locks.awaitServing()) {
-            // Loads of other nodes are not known yet.
+            // The leader does not know yet which loads are running on other nodes.
             return false;
         }
         var transaction = begin(Isolation.READ_COMMITTED, false, 0);
@@ -104,7 +105,7 @@ public final class Database {
         }
     }
 
-    /// A note stays for at least one whole pause.
+    /// Deletes old [RowMoves] markers. Each marker stays for at least one whole interval.
     private void forgetMoves(Transaction transaction) {
         long now = System.nanoTime();
         if (now - movesDue >= 0) {
@@ -116,13 +117,14 @@ public final class Database {
         }
     }
 
-    /// A transaction begins that its client may have sent before, under the same key.
+    /// Begins an attempt of a transaction that the client may have sent before under the same
+    /// idempotency key.
     public IdempotentAttempt attempt(String key) {
         return attempts.next(key);
     }
 
-    /// What became of the transactions that were sent under a key until now. `aborted` is final:
-    /// one that is still open cannot commit any more. Null if that is forgotten.
+    /// Returns the outcome of the attempts made so far under an idempotency key, or null if the log
+    /// has forgotten it. `aborted` is final: an attempt that is still open can no longer commit.
     public @Nullable TransactionStatus outcome(String key) {
         return attempts.outcome(key);
     }
@@ -137,9 +139,9 @@ public final class Database {
         });
     }
 
-    /// Commits a client's transaction: an unknown outcome is 08007.
+    /// Commits a client's transaction. An unknown outcome is error 08007.
     ///
-    /// @param attempt of [#attempt], if the client has given the transaction a key
+    /// @param attempt from [#attempt], if the client gave the transaction an idempotency key
     /// @param timeoutMillis see [ReplicatedStore.Effects]
     public void commit(
             Transaction transaction, @Nullable IdempotentAttempt attempt, long timeoutMillis) {
@@ -167,8 +169,8 @@ public final class Database {
         return attempts.commit(attempt.key(), effects);
     }
 
-    /// As [#commit], for a session of which earlier commits may be under way; with an author it may
-    /// return before a majority has it. See [SessionAsyncCommits].
+    /// Commits a client's transaction in a session that uses asynchronous commit. If `author` is
+    /// not null, it may return before a majority has the commit. See [AsyncCommits].
     public void commit(
             Transaction transaction,
             SessionAsyncCommits session,
@@ -192,19 +194,20 @@ public final class Database {
         new TransactionCommit(replica, numbers, attempts, transaction, attempt).run(log);
     }
 
-    /// Never fails.
+    /// Ends a transaction without committing it. Never fails.
     public void rollback(Transaction transaction) {
         transaction.end();
         numbers.end(transaction.number.known(), TransactionStatus.ABORTED);
     }
 
-    /// Gives a name to what the present statement sees; good while its transaction is open.
+    /// Exports the current statement's snapshot, for `pg_export_snapshot()`. The returned name is
+    /// valid until the transaction ends.
     public String export(Transaction transaction) {
         return exported.add(transaction.views().share());
     }
 
-    /// A transaction that has not begun to read sees from now on what was exported on any node
-    /// under a name, as its isolation level says; false if there is nothing.
+    /// Gives a transaction that has not read yet the snapshot exported under a name on any node,
+    /// for SET TRANSACTION SNAPSHOT. Returns false if there is no such snapshot.
     public boolean adopt(Transaction transaction, String name) {
         var view = exported(name);
         if (view == null && ExportedViews.isName(name)) {
@@ -216,14 +219,15 @@ public final class Database {
         return view != null;
     }
 
-    /// What an open transaction of this node has exported; the caller closes it. Null if there is
-    /// none.
+    /// Returns the snapshot that an open transaction of this node exported under a name, or null.
+    /// The caller closes it.
     public @Nullable ReadView exported(String name) {
         return exported.find(name);
     }
 
-    /// Takes those states away, between two statements and after all its cursors were closed. If
-    /// its isolation level allows no other, whatever reads fails from now on; it can still commit.
+    /// Closes a transaction's snapshots because they are too old. Call it between statements, after
+    /// its cursors were closed. Above READ COMMITTED all later reads fail, but the transaction can
+    /// still commit.
     public void expire(Transaction transaction) {
         boolean goesOn = transaction.isolation() == Isolation.READ_COMMITTED;
         transaction.views().expire(goesOn ? replica.open() : null);
@@ -233,7 +237,7 @@ public final class Database {
         return leaderSnapshots;
     }
 
-    /// The effects as they go into the log.
+    /// Adds the guard of [LeaderSnapshots] and the timeout to the effects.
     private ReplicatedStore.Effects guarded(
             Transaction transaction, ReplicatedStore.Effects effects, long timeoutMillis) {
         var assumed = transaction.views().assumed;
@@ -255,12 +259,13 @@ public final class Database {
         }
     }
 
-    /// All owners of locks on this node.
+    /// Returns the registry of this node's lock owners.
     public LocalLockOwners lockOwners() {
         return owners;
     }
 
-    /// What became of the transaction of this number; null if that is not known, or no longer.
+    /// Returns a transaction's status, or null if it is unknown or forgotten. The log's verdict
+    /// takes precedence, because a commit that got no reply may have succeeded.
     public @Nullable TransactionStatus status(long id) {
         var own = numbers.status(id);
         replica.open(Recency.STRICT).close();
@@ -268,8 +273,8 @@ public final class Database {
         return decided == null ? own : decided;
     }
 
-    /// The next values of a counter that outlives transactions, for sequences, oids, row numbers:
-    /// `count` values from the answer on, never given twice.
+    /// Allocates `count` consecutive values of a non-transactional counter, such as oids or row
+    /// numbers, and returns the first. No value is handed out twice.
     public long take(byte[] counter, long count) {
         var key = Key.wrap(counter);
         synchronized (blocks) {
@@ -284,8 +289,9 @@ public final class Database {
         }
     }
 
-    /// Has the node that leads count a sequence; see `sequence.SequenceAllocator`.
-    /// [LockOwner.LostException] if it does not answer, so that it may or may not have counted.
+    /// Sends a sequence request to the leader; see `sequence.SequenceAllocator`. Throws
+    /// `LockOwner.LostException` if no reply comes, in which case the sequence may or may not have
+    /// advanced.
     public byte[] countElsewhere(byte[] question) {
         // A leader of an older build passes on the 08007 of its own commit.
         return InternalCommits.run(() -> replica.countElsewhere(question));

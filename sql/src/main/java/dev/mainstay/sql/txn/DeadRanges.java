@@ -15,21 +15,22 @@ import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Ranges of rows that nobody can reach any more: those of a dropped table, and those that a
-/// transaction had stored ahead before it failed. Notes in the store name them; the node that leads
-/// deletes the rows piece by piece.
+/// Key ranges whose rows have become unreachable: those of a dropped table, and those that a failed
+/// transaction had stored ahead of its commit. A marker key in the store names each range, and the
+/// leader deletes the rows in batches.
 ///
-/// A note's key is the catalog's byte, its kind, and where the range begins. The value of [#LEFT]
-/// is where it ends; that of [#FILLING] has the transaction's number before it.
+/// A marker's key is the catalog's byte, the marker's kind, and the start of the range. The value
+/// of a [#LEFT] marker is the end of the range. The value of a [#FILLING] marker is the id of the
+/// loading transaction, followed by the end of the range.
 public final class DeadRanges {
 
     static final byte LEFT = CatalogPrefix.DEAD_RANGE;
     static final byte FILLING = CatalogPrefix.RANGE_BEING_LOADED;
 
-    /// Rows deleted by one command: every other write waits until each member has read them.
+    /// The most rows that one command deletes. All other writes wait while each member reads them.
     private static final int PIECE = 5_000;
 
-    /// The same for large rows.
+    /// The most bytes that one command deletes.
     private static final long PIECE_BYTES = 2 << 20;
 
     private static final byte[] NOTHING = {};
@@ -48,8 +49,8 @@ public final class DeadRanges {
         return ByteBuffer.allocate(to.length + 8).putLong(id).put(to).array();
     }
 
-    /// Where the range begins whose rows a transaction had stored ahead, if this is the key of its
-    /// note, which the commit deletes; else null.
+    /// Returns the start of the range if the key is a [#FILLING] marker, else null. The loading
+    /// transaction's commit deletes that marker.
     public static byte @Nullable [] filledAhead(Key note) {
         var bytes = note.bytes();
         return bytes.length > 2 && bytes[0] == Keyspace.CATALOG && bytes[1] == FILLING
@@ -57,7 +58,7 @@ public final class DeadRanges {
                 : null;
     }
 
-    /// Turns notes of transactions that are over into those of ranges to delete.
+    /// Marks the ranges of loads for deletion if their transactions have ended without a commit.
     static void abandon(Transaction transaction, LongPredicate isOver) {
         var kind = key(FILLING, NOTHING);
         try (var notes = transaction.scan(kind, after(kind), false)) {
@@ -67,8 +68,8 @@ public final class DeadRanges {
                 if (isOver.test(value.getLong())) {
                     var to = new byte[value.remaining()];
                     value.get(to);
-                    // First: it would not be relied on once it is an own write. The transaction may
-                    // have committed since the note was read.
+                    // The transaction may have committed since the marker was read. This must
+                    // precede the delete, since own writes are not added to the read set.
                     transaction.readSet().expectPresent(notes.key());
                     transaction.delete(notes.key());
                     transaction.put(key(LEFT, from(notes.key())), to);
@@ -81,7 +82,7 @@ public final class DeadRanges {
         return Arrays.copyOfRange(note, 2, note.length);
     }
 
-    /// Deletes a piece of one range; false if there is none.
+    /// Deletes one batch of rows of a dead range. Returns false if there is no dead range.
     static boolean deletePiece(ReplicatedStore replica) {
         var kind = key(LEFT, NOTHING);
         try (var view = replica.open();
@@ -102,7 +103,7 @@ public final class DeadRanges {
             }
             var seen = new Expect.AtRevision(note, VersionRecords.modRevision(notes.value()));
             var piece = new KeyRange(Key.wrap(from), Key.wrap(end.length > 0 ? end : to));
-            // If another node was faster, the next note is its.
+            // A conflict means that another node has deleted this batch.
             var _ =
                     replica.commit(
                             ReplicatedStore.Effects.purging(
@@ -111,7 +112,7 @@ public final class DeadRanges {
         }
     }
 
-    /// The first key behind the piece, or nothing if that has all rows.
+    /// Returns the first key after the batch, or an empty key if the batch covers the whole range.
     private static byte[] endOfPiece(ReadView view, byte[] from, byte[] to) {
         int count = 0;
         long bytes = 0;
@@ -127,7 +128,8 @@ public final class DeadRanges {
         }
     }
 
-    /// The end of all keys that begin with `prefix`, whose last byte is not 255.
+    /// Returns the exclusive end of the keys that begin with `prefix`, whose last byte must not be
+    /// 255.
     private static byte[] after(byte[] prefix) {
         var end = prefix.clone();
         end[end.length - 1]++;

@@ -7,22 +7,22 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Checks of constraints that wait for the end of the transaction, and what SET CONSTRAINTS said.
-/// One thread.
+/// The constraint checks that are deferred to the end of a transaction, and the modes chosen by SET
+/// CONSTRAINTS. Not thread-safe.
 public final class DeferredChecks {
 
     private State now = new State(null, Map.of(), null);
 
-    /// Never changes, so that a savepoint can bring back checks that were made since: what they
-    /// found may be gone with it.
+    /// Immutable, so that rolling back to a savepoint restores the checks that ran after it: the
+    /// rows that satisfied them may be rolled back too.
     record State(@Nullable Deferred newest, Map<Integer, Boolean> named, @Nullable Boolean all) {}
 
     record Deferred(int constraint, int table, Runnable check, @Nullable Deferred before) {}
 
-    /// Runs `check` when the transaction is about to commit, or when the constraint becomes
-    /// immediate. Not if a mark before is returned to.
+    /// Queues a check to run just before the commit, or when the constraint becomes immediate.
+    /// Rolling back to an earlier savepoint discards it.
     ///
-    /// @param table that must not be altered until then; 0 for none
+    /// @param table a table that must not be altered until the check has run; 0 for none
     public void add(int constraint, int table, Runnable check) {
         now = new State(new Deferred(constraint, table, check, now.newest), now.named, now.all);
     }
@@ -48,14 +48,14 @@ public final class DeferredChecks {
         now = mark;
     }
 
-    /// Whether SET CONSTRAINTS has deferred this one; `byDefault` if it was not named.
+    /// Whether a constraint is deferred now; `byDefault` if SET CONSTRAINTS has not covered it.
     public boolean isDeferred(int constraint, boolean byDefault) {
         var all = now.all;
         return now.named.getOrDefault(constraint, all == null ? byDefault : all);
     }
 
-    /// SET CONSTRAINTS; null names all. What is immediate now runs at once, in order; it may add
-    /// more.
+    /// Executes SET CONSTRAINTS; null means ALL. Checks that become immediate run at once, in
+    /// order, and may queue further checks.
     public void set(@Nullable Collection<Integer> constraints, boolean isDeferred) {
         if (constraints == null) {
             now = new State(now.newest, Map.of(), isDeferred);
@@ -69,7 +69,8 @@ public final class DeferredChecks {
         }
     }
 
-    /// After a failure only a savepoint can save the transaction, and brings all of them back.
+    /// Runs the queued checks. A failure may drop the others from the queue, because the
+    /// transaction can only continue from a savepoint, which restores them.
     private void run(@Nullable Collection<Integer> constraints) {
         var others = new ArrayList<Deferred>();
         while (!isEmpty()) {
@@ -84,7 +85,7 @@ public final class DeferredChecks {
         others.forEach(other -> add(other.constraint, other.table, other.check));
     }
 
-    /// Oldest first.
+    /// Empties the queue and returns its checks, oldest first.
     private List<Deferred> takeAll() {
         var taken = new ArrayList<Deferred>();
         for (var next = now.newest; next != null; next = next.before) {

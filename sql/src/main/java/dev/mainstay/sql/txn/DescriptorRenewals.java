@@ -9,13 +9,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Keeps the writers of older builds out of a locked table, until [Feature#FENCED_LOCKS] is in use.
-/// Any thread.
+/// Keeps writers on older builds out of a locked table, until [Feature#FENCED_LOCKS] is in use.
+/// Thread-safe.
 ///
-/// A writer on an older node commits although it has lost its locks, as long as the table's
-/// descriptor has the revision that it knows. So before a lock that keeps writers out counts, the
-/// leader gives the descriptor a new revision. Once for each table is enough, until locks are lost
-/// again.
+/// A writer on an older node can commit after it has lost its locks, as long as the table's
+/// descriptor still has the revision that it read. So before a lock that excludes writers takes
+/// effect, the leader rewrites the descriptor to give it a new revision. Once per table is enough,
+/// until locks are lost again.
 final class DescriptorRenewals {
     private final ReplicatedStore replica;
 
@@ -26,7 +26,7 @@ final class DescriptorRenewals {
         this.replica = replica;
     }
 
-    /// Some owner has lost its locks.
+    /// Forgets all renewals, because some owner has lost its locks.
     synchronized void forget() {
         renewed = new HashSet<>();
     }
@@ -48,7 +48,7 @@ final class DescriptorRenewals {
         }
     }
 
-    /// Writes the value that is there; false if somebody else wrote meanwhile.
+    /// Writes a key's value back unchanged. Returns false if another write came in between.
     private boolean rewrite(Key key) {
         var record = replica.record(key.bytes());
         if (record == null) {

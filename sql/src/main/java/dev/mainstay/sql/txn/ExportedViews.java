@@ -7,23 +7,23 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The states that open transactions of this node have exported, for others that shall see the
-/// same. Any thread.
+/// The snapshots that open transactions of this node have exported with `pg_export_snapshot()`.
+/// Thread-safe.
 final class ExportedViews {
 
     private static final Pattern NAME = Pattern.compile("[0-9A-F]{8,16}-[0-9A-F]{8}-1");
 
-    /// Guarded by `this`, by their names.
+    /// By snapshot name. Guarded by `this`.
     private final Map<String, SharedView> exported = new HashMap<>();
 
-    /// Begins anywhere, so that other nodes give other names.
+    /// Starts at random, so that different nodes generate different names.
     private int count = ThreadLocalRandom.current().nextInt();
 
     static boolean isName(String text) {
         return NAME.matcher(text).matches();
     }
 
-    /// Answers the name, in PostgreSQL's form.
+    /// Registers a snapshot and returns its name, in PostgreSQL's format.
     synchronized String add(SharedView view) {
         exported.values().removeIf(ExportedViews::isOver);
         count++;
@@ -40,7 +40,7 @@ final class ExportedViews {
         return joined == null;
     }
 
-    /// Null if there is none of this name, or if its transaction is over.
+    /// Returns the named snapshot, or null if there is none or its transaction has ended.
     synchronized @Nullable ReadView find(String name) {
         var view = exported.get(name);
         return view == null ? null : view.join();

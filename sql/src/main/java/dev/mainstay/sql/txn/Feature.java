@@ -2,7 +2,7 @@ package dev.mainstay.sql.txn;
 
 /// Something that a node of an older build would refuse or misread, with the format that introduces
 /// it. A feature may be used once the group's format has reached that number: see
-/// [Database#allows]. The number of a released feature never changes.
+/// [ReplicatedStore#allows]. The number of a released feature never changes.
 public enum Feature {
     /// SQL's keys, transactions in parts, and everything else that the first release with SQL does.
     SQL(2, "SQL"),

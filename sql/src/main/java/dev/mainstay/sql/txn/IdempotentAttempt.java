@@ -2,9 +2,10 @@ package dev.mainstay.sql.txn;
 
 import dev.mainstay.statemachine.command.TxnId;
 
-/// A try of a transaction that its client has given a key, so that it is carried out once however
-/// often it is sent.
+/// One attempt of a transaction with an idempotency key. However often the client sends such a
+/// transaction, at most one attempt takes effect.
 ///
-/// @param id under which the log remembers this try
-/// @param isCommitted whether an earlier try was carried out: this one will change nothing
+/// @param id the id under which the log records this attempt
+/// @param isCommitted whether an earlier attempt has committed, so that this one will change
+///   nothing
 public record IdempotentAttempt(String key, TxnId id, boolean isCommitted) {}

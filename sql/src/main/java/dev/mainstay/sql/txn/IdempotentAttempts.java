@@ -19,32 +19,34 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The tries of transactions with idempotency keys. Any thread.
+/// Numbers and commits the attempts of transactions with idempotency keys. Thread-safe.
 ///
-/// The log remembers each try under an id that follows from the key and the try's number. A try
-/// that was aborted stays so, and the next one has the next number. Two tries that do not know of
-/// each other therefore have the same id, and the log carries out one of them.
+/// The log records each attempt under an id derived from the key and the attempt's number. An
+/// aborted attempt stays aborted, and the next attempt takes the next number. Two concurrent
+/// attempts therefore have the same id, and the log applies only one of them.
 ///
-/// Counting from 1 alone would fail: the log forgets an aborted first try before the second one
-/// that committed. So from the second try on the number is stored in a counter, before the try
-/// begins. Every commit expects the counter to name it, and writes it again, so that the counter is
-/// kept as long as the outcome. Older builds ignore the counters and use the same ids.
+/// Always counting from 1 would fail, because the log forgets an aborted first attempt before it
+/// forgets a committed second one. So from the second attempt on, the number is stored in a counter
+/// before the attempt begins. Each commit expects its own number in the counter and writes it
+/// again, which keeps the counter as long as the outcome. Older builds ignore the counters and use
+/// the same ids.
 final class IdempotentAttempts {
 
     private static final String PURPOSE = "ha.idempotency_key";
 
-    /// The keys of counters begin with the catalog's byte and this one.
+    /// The second byte of a counter's key, after the catalog's byte.
     private static final byte COUNTERS = CatalogPrefix.ATTEMPT_COUNTER;
 
-    /// So many counters are deleted by one command.
+    /// The most counters that one command deletes.
     private static final int FORGOTTEN_MAX = 2_000;
 
     private final ReplicatedStore replica;
 
-    /// No counter is left below this revision. Only for [#forgetOld].
+    /// No counter older than this revision is left. Used only by [#forgetOld].
     private long forgottenUntil;
 
-    /// The number of a key's present try, and the expectation that holds until that changes.
+    /// The number of a key's current attempt, and an expectation that fails once the number
+    /// changes.
     private record Counter(int number, Expect unchanged) {
 
         Write store(int next) {
@@ -57,7 +59,7 @@ final class IdempotentAttempts {
         this.replica = replica;
     }
 
-    /// The try of a transaction that begins now.
+    /// Returns the attempt for a transaction that begins now.
     IdempotentAttempt next(String key) {
         while (true) {
             replica.open(Recency.STRICT).close();
@@ -80,7 +82,7 @@ final class IdempotentAttempts {
         return replica.commit(effects) == Answer.COMMITTED;
     }
 
-    /// Proposes the effects of a try, whose id they carry.
+    /// Proposes the effects of an attempt. They must carry the attempt's id.
     Answer commit(String key, Effects effects) {
         var counter = counter(key);
         if (!id(key, counter.number).equals(effects.id())) {
@@ -104,7 +106,8 @@ final class IdempotentAttempts {
                             null,
                             effects.timeoutMillis()));
         } catch (SqlException e) {
-            // The id of a try means nothing to `pg_xact_status`.
+            // The usual detail names an id for `pg_xact_status`, which does not know the ids of
+            // attempts.
             throw e.state() == SqlState.TRANSACTION_RESOLUTION_UNKNOWN
                     ? e.withDetail(
                             "The transaction with this idempotency key may have been committed.")
@@ -112,15 +115,15 @@ final class IdempotentAttempts {
         }
     }
 
-    /// What became of the tries until now, for good: one that is still open can no longer commit.
-    /// Null if that is forgotten.
+    /// Returns the final outcome of the attempts so far, and annuls an attempt that is still open.
+    /// Returns null if the log has forgotten the outcome.
     @Nullable TransactionStatus outcome(String key) {
         var last = next(key);
         return last.isCommitted() ? TransactionStatus.COMMITTED : replica.annul(last.id());
     }
 
-    /// Deletes some of the counters that are older than every outcome which the log remembers. For
-    /// the leader, one thread at a time.
+    /// Deletes a batch of the counters that are older than every outcome the log remembers. Called
+    /// on the leader, by one thread at a time.
     void forgetOld() {
         var writes = new ArrayList<Write>();
         var expects = new ArrayList<Expect>();
@@ -165,7 +168,7 @@ final class IdempotentAttempts {
             var digest = MessageDigest.getInstance("SHA-256");
             digest.update((PURPOSE + '/' + number + '/').getBytes(StandardCharsets.UTF_8));
             var hash = ByteBuffer.wrap(digest.digest(key.getBytes(StandardCharsets.UTF_8)));
-            // Those that a node makes have 0 there.
+            // The high half is never 0, which tells these ids from those that nodes generate.
             return new TxnId(hash.getLong() | 1, hash.getLong());
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError(e);

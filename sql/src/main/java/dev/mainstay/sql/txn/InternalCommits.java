@@ -4,11 +4,13 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.function.Supplier;
 
-/// Commits that the engine makes in the course of a client's statement.
+/// Handles unknown outcomes of the commits that the engine makes on its own during a client's
+/// statement, for example to advance a sequence.
 ///
-/// Error 08007 names the id that the client shall ask for, which must be that of its own
-/// transaction. So an inner commit with an unknown outcome fails without an id, as 57P03, which
-/// nothing in the engine takes for its own commit. The session then adds the id: [#explain].
+/// Error 08007 tells the client which transaction id to ask about, and that must be the id of the
+/// client's own transaction. So an internal commit with an unknown outcome first fails as 57P03,
+/// without an id, which no code in the engine mistakes for the outcome of its own commit. The
+/// session then turns it into 08007 with [#explain].
 public final class InternalCommits {
     private static final String UNKNOWN =
             "A change that no rollback undoes, as of a sequence or a replication slot, may take"
@@ -30,7 +32,8 @@ public final class InternalCommits {
         }
     }
 
-    /// The error as the client of `transaction` shall see it.
+    /// Turns the failure of an internal commit into 08007 for the client of `transaction`. Returns
+    /// other errors unchanged.
     public static SqlException explain(SqlException error, Transaction transaction) {
         if (error.state() != SqlState.CANNOT_CONNECT_NOW
                 || !UNKNOWN.equals(error.fields().detail())) {

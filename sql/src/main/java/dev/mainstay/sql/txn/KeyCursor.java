@@ -1,7 +1,7 @@
 package dev.mainstay.sql.txn;
 
-/// Walks keys in order, pulled by its owner. Key and value are valid until the next [#next], and
-/// only for reading; `valueOffset` says where the value begins in its array.
+/// Iterates over keys in order. Key and value are read-only, and valid until the next call of
+/// [#next]. The value begins at `valueOffset` in its array.
 public interface KeyCursor extends AutoCloseable {
 
     boolean next();
@@ -12,7 +12,7 @@ public interface KeyCursor extends AutoCloseable {
 
     int valueOffset();
 
-    /// The revision that wrote the row; 0 for one of this transaction's own writes.
+    /// Returns the revision that wrote the row, or 0 for the transaction's own write.
     long revision();
 
     @Override

@@ -22,12 +22,13 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The locks that this node grants while it leads, to its own sessions and to those of other nodes.
-/// Any thread.
+/// Thread-safe.
 ///
-/// The goal: if somebody else may have had a lock meanwhile, its former holder commits nothing.
+/// The invariant: a transaction cannot commit if another transaction may have held one of its locks
+/// in the meantime.
 ///
 /// - A commit names the term in which its locks are held, and is void in any other term.
-/// - Within a term, the leader annuls the commits of another node before it takes that node's locks
+/// - Within a term, the leader annuls another node's commits before it takes that node's locks
 ///   away: [#revoke].
 /// - A new term begins with a grace period, in which the leader grants nothing and the members
 ///   reclaim the locks of the previous leader. A later reclaim succeeds if the history of the term
@@ -35,13 +36,15 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderLocks {
     private static final long POLL_NANOS = 1_000_000;
 
-    /// All writers poll at this rate, while the election needs the processor.
+    /// The polling interval of blocked writers. It is long because all of them poll while the
+    /// election needs the processor.
     private static final long TURN_NANOS = 10_000_000;
 
-    /// A transaction that takes and gives back no lock for so long waits for its client.
+    /// A transaction that neither takes nor releases a lock for this long is assumed to wait for
+    /// its client.
     private static final long STILL_NANOS = 200_000_000;
 
-    /// For how long a new leader keeps the history of its locks.
+    /// How long a new leader keeps the history of its locks.
     private static final long HISTORY_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private final ReplicatedStore replica;
@@ -49,10 +52,10 @@ public final class LeaderLocks {
     private final LockTable table = new LockTable();
     private final DescriptorRenewals renewals;
 
-    /// The numbers of open transactions of other nodes that write to the log.
+    /// The ids of other nodes' open transactions that write to the log.
     private final Set<Long> foreign = ConcurrentHashMap.newKeySet();
 
-    /// How many owners have begun to write to the log.
+    /// The number of owners that have begun to write to the log.
     private final AtomicInteger committing = new AtomicInteger();
 
     /// The newest term in which this node has led. Volatile: written under `this`.
@@ -61,8 +64,10 @@ public final class LeaderLocks {
     /// Volatile: written by the thread that hands the leadership over.
     private volatile HandOver handOver = HandOver.NONE;
 
-    /// @param previous the term of the last leader before it; 0 if that is not known
-    /// @param grace open once the members have reclaimed their locks
+    /// A term in which this node leads.
+    ///
+    /// @param previous the term of the previous leader; 0 if unknown
+    /// @param grace opens once the members have reclaimed their locks
     private record Term(long number, long previous, long beganNanos, CountDownLatch grace) {}
 
     private enum HandOver {
@@ -73,7 +78,7 @@ public final class LeaderLocks {
         SEALED
     }
 
-    /// @param ownReclaims has the sessions of this node reclaim their locks
+    /// @param ownReclaims makes the sessions of this node reclaim their locks
     LeaderLocks(ReplicatedStore replica, Runnable ownReclaims) {
         this.ownReclaims = ownReclaims;
         this.replica = replica;
@@ -111,7 +116,8 @@ public final class LeaderLocks {
                 });
     }
 
-    /// To be called often. Begins the grace period as soon as this node leads. Never blocks.
+    /// Begins the grace period as soon as this node leads, and drops the lock history when it is
+    /// old. Must be called often; never blocks.
     void followTerm() {
         long number = replica.term();
         if (newest.number < number) {
@@ -127,7 +133,8 @@ public final class LeaderLocks {
         }
     }
 
-    /// Waits a moment for the grace period to end; false if it has not, or another node leads.
+    /// Waits briefly for the grace period to end. Returns false if it has not ended, or another
+    /// node leads.
     boolean awaitServing() {
         return awaitUntil(System.nanoTime() + STILL_NANOS, this::isServing);
     }
@@ -139,10 +146,10 @@ public final class LeaderLocks {
         return term.number == replica.term() && term.grace.getCount() == 0;
     }
 
-    /// Prepares a planned change of leader. Transactions that write get `patience` to end, unless
-    /// they wait for their clients; new ones wait for the next leader. Then commits wait too, so
-    /// that none is on its way when the term changes. Run the answer when the change is done, or
-    /// has failed.
+    /// Prepares a planned change of leader. Running writers get `patience` to finish, unless they
+    /// wait for their clients; new writers wait for the next leader. Then commits are held back
+    /// too, so that none is in flight when the term changes. The caller runs the returned action
+    /// when the change has succeeded or failed.
     public Runnable holdBack(Duration patience) {
         long end = System.nanoTime() + patience.toNanos();
         awaitUntil(end, this::isServing);
@@ -161,7 +168,7 @@ public final class LeaderLocks {
         return () -> handOver = HandOver.NONE;
     }
 
-    /// False if the time is over first, or another node leads.
+    /// Waits for a condition. Returns false at the deadline, or if another node leads.
     private boolean awaitUntil(long endNanos, BooleanSupplier condition) {
         while (replica.term() != 0 && System.nanoTime() - endNanos < 0) {
             if (condition.getAsBoolean()) {
@@ -172,26 +179,27 @@ public final class LeaderLocks {
         return false;
     }
 
-    /// An owner for a session of this node, which has led in `term` a moment ago.
+    /// Creates an owner for a session of this node, which was just seen to lead in `term`.
     LockOwner open(long term, int session) {
         return new Owner(enter(term), session, false);
     }
 
-    /// An owner whose locks are among the sessions of this node, whoever leads.
+    /// Creates an owner of node-local locks, which do not depend on who leads.
     LockOwner openOnNode(int session) {
         var always = new Term(LockTable.EVERY_TERM, 0, 0, new CountDownLatch(0));
         return new Owner(always, session, false);
     }
 
-    /// An owner for a session of another node; [LockOwner.LostException] if this one does not lead.
+    /// Creates an owner for a session of another node. Throws [LockOwner.LostException] if this
+    /// node does not lead.
     ///
-    /// @param term in which the other node believes this one to lead; 0 for any
+    /// @param term the term in which the other node believes this node to lead; 0 for any
     public Owner openForeign(long term, int session) {
         long now = replica.term();
         return new Owner(enter(term == 0 || term == now ? now : 0), session, true);
     }
 
-    /// Whether another node still carries out the transaction of this number.
+    /// Whether the transaction with this id is still running on another node.
     boolean isForeign(long id) {
         return foreign.contains(id);
     }
@@ -206,8 +214,9 @@ public final class LeaderLocks {
         return table.show(sessions);
     }
 
-    /// Takes the locks of another node away, which is gone or silent. First the log learns it, so
-    /// that the node can neither commit under these locks nor reclaim them from a later leader.
+    /// Takes away the locks of another node that is gone or silent. Its lease and commits are
+    /// annulled in the log first, so that the node can neither commit under these locks nor reclaim
+    /// them from a later leader.
     ///
     /// @param lease see [LockOwner.Tenure]; null for a node of an older build
     public void revoke(@Nullable TxnId lease, Collection<Owner> owners) {
@@ -258,7 +267,7 @@ public final class LeaderLocks {
             return acquire(request, isWaiting, timeoutNanos);
         }
 
-        /// False if the request would have to wait for anything.
+        /// Takes a lock without waiting. Returns false if it would have to wait for anything.
         public boolean takeNow(LockRequest request) {
             checkNotLost();
             return !isHeldBack(request) && acquire(request, false, 0);
@@ -267,13 +276,13 @@ public final class LeaderLocks {
         private boolean acquire(LockRequest request, boolean isWaiting, long timeoutNanos) {
             isWriting |= !request.isForReading();
             boolean isGranted = table.acquire(owner, request, isWaiting, timeoutNanos);
-            // When the term is over, a holder leaves this table and keeps its lock at the next
-            // leader. The waiter that it wakes here has not got the lock.
+            // When the term ends, a holder leaves this table and keeps its lock at the next leader.
+            // A waiter that is woken by that has not got the lock.
             checkNotLost();
             return isGranted;
         }
 
-        /// Whether the request would have to wait for a change of leader to be over.
+        /// Whether the request must wait until a change of leader is complete.
         private boolean isHeldBack(LockRequest request) {
             return term.grace.getCount() > 0
                     || (handOver != HandOver.NONE
@@ -307,7 +316,7 @@ public final class LeaderLocks {
         public boolean reclaim(Tenure former, Map<Key, Integer> locks) {
             checkNotLost();
             var lease = former.lease();
-            // The status is read first: it may be forgotten between the two questions.
+            // The status is read first, because the log may forget it between the two calls.
             boolean wasKept =
                     lease == null
                             || (replica.status(lease) == null
@@ -322,7 +331,8 @@ public final class LeaderLocks {
             table.reduce(owner, kept);
         }
 
-        /// The next holder of the locks must find here what another node has committed under them.
+        /// Waits until this node has applied what a remote owner committed under its locks, since
+        /// the next holder must see that.
         private void showCommits() {
             if (isForeign && isWriting) {
                 replica.catchUp();
@@ -345,7 +355,7 @@ public final class LeaderLocks {
             return term.number;
         }
 
-        /// Counts itself before it looks, so that [#holdBack] cannot miss it.
+        /// Counts the commit before it checks for a switchover, so that [#holdBack] cannot miss it.
         private void beginCommit() {
             while (true) {
                 if (isCommitting.compareAndSet(false, true)) {
@@ -373,7 +383,7 @@ public final class LeaderLocks {
             }
         }
 
-        /// How nodes of older builds give back single locks.
+        /// Moves one lock to another owner. Nodes of older builds release single locks this way.
         public void handOver(Key key, Owner heir) {
             heir.isWriting = true;
             table.handOver(owner, heir.owner, key);

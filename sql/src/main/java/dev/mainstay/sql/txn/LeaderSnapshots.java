@@ -6,29 +6,29 @@ import dev.mainstay.sql.txn.ReplicatedStore.Effects;
 import dev.mainstay.statemachine.mvcc.Keyspace;
 import org.jspecify.annotations.Nullable;
 
-/// Spares a plain INSERT the round over the members that a strict read costs. Any thread.
+/// Saves a plain INSERT the round trip to a majority that a strict read costs. Thread-safe.
 ///
-/// A leader that has applied all that it knows to be committed has everything that was
-/// acknowledged, unless another node has been elected without its knowledge. So the statement
-/// assumes that its node leads, and the assumption is checked before anything can come of it. A
-/// commit that is applied in the same term proves it. In a later term it is enough that the catalog
-/// has not changed. An error is passed on only after a strict read.
+/// A leader that has applied everything it knows to be committed has all acknowledged writes,
+/// unless another node was elected without its knowledge. So the statement assumes that its node
+/// still leads, and the assumption is checked before it can have any effect. A commit that is
+/// applied in the same term proves it. In a later term it is enough that the catalog has not
+/// changed. An error reaches the client only after a strict read.
 public final class LeaderSnapshots {
 
-    /// That this node led in `term` at the time `nanos`, with a state of this revision.
+    /// The claim that this node led in `term` at the time `nanos`, with a state at `revision`.
     record Leadership(long term, long nanos, long revision) {}
 
     private final ReplicatedStore replica;
 
-    /// The latest that a majority has confirmed. Volatile: written by [#prove].
+    /// The latest claim that a majority has confirmed. Volatile: written by [#prove].
     private volatile Leadership proven = new Leadership(0, 0, 0);
 
     LeaderSnapshots(ReplicatedStore replica) {
         this.replica = replica;
     }
 
-    /// Begins a statement with an unproven snapshot; false, with nothing done, if this node does
-    /// not lead.
+    /// Begins a statement with an unproven snapshot. Returns false and does nothing if this node
+    /// does not lead.
     public boolean beginStatement(Transaction transaction) {
         long term = replica.term();
         if (term == 0) {
@@ -45,8 +45,8 @@ public final class LeaderSnapshots {
         return true;
     }
 
-    /// Has a majority confirm that this node leads, which settles all assumptions until now. Before
-    /// a switchover this keeps open transactions from failing because of later DDL.
+    /// Has a majority confirm that this node leads, which proves all assumptions made so far.
+    /// Called before a switchover, so that open transactions do not fail because of later DDL.
     public void prove() {
         var now = new Leadership(replica.term(), System.nanoTime(), 0);
         replica.open(Recency.STRICT).close();
@@ -55,8 +55,8 @@ public final class LeaderSnapshots {
         }
     }
 
-    /// For a statement of [#beginStatement] that has failed: throws 40001 if a stale snapshot may
-    /// be the cause, and 57P03 if nobody can tell.
+    /// Checks a failed statement that began with [#beginStatement]. Throws 40001 if a stale
+    /// snapshot may have caused the failure, and 57P03 if that cannot be determined.
     public void checkError(Transaction transaction) {
         var assumed = transaction.views().assumed;
         if (assumed != null && !isProven(assumed)) {
@@ -67,7 +67,8 @@ public final class LeaderSnapshots {
         }
     }
 
-    /// The effects of a commit, such that they take effect only if the assumption was harmless.
+    /// Returns effects that can commit only if the assumption was true or harmless. Throws 40001 if
+    /// it is known to be neither.
     Effects guard(@Nullable Leadership assumed, Effects effects) {
         if (assumed == null || effects.lockTerm() == assumed.term || isProven(assumed)) {
             return effects;

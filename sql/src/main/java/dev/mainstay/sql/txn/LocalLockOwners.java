@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.function.IntPredicate;
 
-/// The transactions and sessions of this node that have locks, wherever the leader is. It reclaims
-/// their locks from a new leader, also while they wait for their clients. Any thread.
+/// The registry of this node's transactions and sessions that hold locks, on whichever node leads.
+/// It reclaims their locks from a new leader, even while they wait for their clients. Thread-safe.
 public final class LocalLockOwners {
     private final ReplicatedStore replica;
     private final LeaderLocks locks;
@@ -25,7 +25,8 @@ public final class LocalLockOwners {
         return locks;
     }
 
-    /// A new owner in the leader's lock table. Waits for a leader; 57P03 if there is none.
+    /// Creates an owner in the leader's lock table. Waits for a leader, and fails with 57P03 if
+    /// there is none.
     LockOwner open(int session, boolean isOnNode) {
         if (isOnNode) {
             return locks.openOnNode(session);
@@ -42,7 +43,8 @@ public final class LocalLockOwners {
         all.remove(owner);
     }
 
-    /// To be called often. Never blocks.
+    /// Starts reclaiming locks in the background if the leader has changed. Must be called often;
+    /// never blocks.
     public void followLeader() {
         locks.followTerm();
         for (var owner : all) {
@@ -52,26 +54,28 @@ public final class LocalLockOwners {
         }
     }
 
-    /// Returns when all owners have reclaimed their locks from the present leader, or cannot.
+    /// Returns when every owner has reclaimed its locks from the current leader, or has failed to.
     public void reclaimAll() {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             all.forEach(owner -> threads.execute(owner::recover));
         }
     }
 
-    /// The table and advisory locks of this node's sessions, and all that the sessions wait for.
+    /// Lists the table and advisory locks of this node's sessions, and all locks that they wait
+    /// for.
     public List<LockStatus> show() {
         var shown = new ArrayList<LockStatus>();
         all.forEach(owner -> owner.show(shown));
         return shown;
     }
 
-    /// The same of the sessions of other nodes, while this one leads.
+    /// Lists the same as [#show] for the sessions of other nodes. Empty unless this node leads.
     public List<LockStatus> showForeign(IntPredicate isForeign) {
         return replica.term() == 0 ? List.of() : locks.show(isForeign);
     }
 
-    /// The process ids of the sessions, on any node, that a session of any node waits for.
+    /// Returns the process ids of the sessions that block a session. All of them may be on any
+    /// node.
     public List<Integer> blockers(int session) {
         var here = locks.blockers(session);
         return !here.isEmpty() || replica.term() != 0 ? here : replica.blockersElsewhere(session);

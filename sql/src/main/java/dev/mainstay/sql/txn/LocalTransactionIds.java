@@ -7,18 +7,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The transactions of this node that have a number: which are open, and how those ended of which
-/// the log says nothing. Any thread.
+/// Tracks the transaction ids assigned on this node: which transactions are open, and how those
+/// ended that the log does not know. Thread-safe.
 final class LocalTransactionIds {
 
     private static final int KEPT = 10_000;
 
     private final Set<Long> open = ConcurrentHashMap.newKeySet();
 
-    /// Guarded by itself. In progress are those whose commit was sent, with no answer.
+    /// Guarded by itself. `IN_PROGRESS` means that the commit was sent and no reply has come.
     private final Map<Long, TransactionStatus> ended = recent();
 
-    /// Guarded by itself: the ids of the transactions that the log knows by an idempotency key.
+    /// The log ids of transactions with idempotency keys, by transaction id. Guarded by itself.
     private final Map<Long, TxnId> keyed = recent();
 
     private static <V> Map<Long, V> recent() {
@@ -30,7 +30,7 @@ final class LocalTransactionIds {
         };
     }
 
-    /// Notes that a transaction is proposed under another id than its number.
+    /// Records that the log will know a transaction under another id.
     void proposeAs(long number, TxnId id) {
         if (number != 0) {
             synchronized (keyed) {
@@ -53,12 +53,13 @@ final class LocalTransactionIds {
         return open.contains(id);
     }
 
-    /// It is over, by the log's decision or before it was asked.
+    /// Marks a transaction as no longer open, without recording a status.
     void end(long id) {
         open.remove(id);
     }
 
-    /// It is over, and the log does not know of it.
+    /// Marks a transaction as no longer open, with the status to report while the log has no
+    /// verdict.
     void end(long id, TransactionStatus status) {
         if (id != 0) {
             synchronized (ended) {
@@ -68,7 +69,7 @@ final class LocalTransactionIds {
         }
     }
 
-    /// Null for one that the log must know, or nobody does.
+    /// Returns the locally known status, or null if only the log can tell.
     @Nullable TransactionStatus status(long id) {
         if (open.contains(id)) {
             return TransactionStatus.IN_PROGRESS;

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Stored rows with a transaction's own writes laid over them. Own writes are looked up anew for
-/// each step, since the transaction may write while it reads.
+/// Merges stored rows with a transaction's own writes. The own writes are looked up again at each
+/// step, because the transaction may write while it reads.
 final class MergedCursor implements KeyCursor {
 
     private static final byte[] NOTHING = {};
@@ -26,7 +26,7 @@ final class MergedCursor implements KeyCursor {
     private byte[] value = NOTHING;
     private int offset;
 
-    /// @param command own writes of this command and later ones do not show
+    /// @param command own writes of this command and of later ones are invisible
     MergedCursor(
             ByteCursor stored,
             WriteBuffer buffer,
@@ -38,7 +38,7 @@ final class MergedCursor implements KeyCursor {
         this.buffer = buffer;
         this.command = command;
         this.isDescending = isDescending;
-        // A descending walk begins below its excluded end.
+        // A descending scan begins below its exclusive upper bound.
         place = isDescending ? (to == null ? new byte[] {(byte) 0xFF} : to) : from;
         isPlaceIncluded = !isDescending;
         end = isDescending ? from : to;
@@ -64,7 +64,8 @@ final class MergedCursor implements KeyCursor {
             isPlaceIncluded = false;
             var seen = own.getValue().seenBy(command);
             if (seen == null) {
-                // Not written yet for this reader: the stored row shows, if there is one.
+                // The write is not visible to this command yet, so the stored row counts, if there
+                // is one.
                 if (order == 0 && storedKey != null) {
                     return takeStored(storedKey);
                 }
@@ -102,7 +103,8 @@ final class MergedCursor implements KeyCursor {
         return (isDescending ? order >= 0 : order < 0) ? own : null;
     }
 
-    /// Below 0: the own key comes first; 0: it is the stored one.
+    /// Compares an own key with the next stored key in scan order; negative if the own key comes
+    /// first.
     private int order(byte @Nullable [] own) {
         if (own == null) {
             return 1;

@@ -23,13 +23,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The locks of one transaction, or the advisory locks of one session, whichever node leads.
+/// The locks of one transaction, or the advisory locks of one session, on whichever node leads.
 ///
-/// When the leader changes, the locks are reclaimed from the next one. If that fails they are
+/// When the leader changes, the locks are reclaimed from the next leader. If that fails they are
 /// forfeited, and [#checkKept] throws from then on. See [LeaderLocks] for the leader's side.
 ///
-/// The session's thread takes and gives back locks. Other threads cancel, show and reclaim them.
-/// `held` and `holder` change under `mutex` only, which is never held during a wait for a lock.
+/// The session's thread takes and releases locks. Other threads cancel waits, list the locks and
+/// reclaim them. `held` and `owner` change only under `mutex`, which is never held during a wait
+/// for a lock.
 final class OwnedLocks {
     private static final byte[] NO_TABLE = {};
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -41,21 +42,21 @@ final class OwnedLocks {
     private final ReentrantLock mutex = new ReentrantLock();
     private final AtomicBoolean isRecovering = new AtomicBoolean();
 
-    /// The set of modes for each key.
+    /// The held modes of each key, as a bit set.
     private final Map<Key, Integer> held = new ConcurrentHashMap<>();
 
-    /// What [#takeSoon] has asked for, and of which holder.
+    /// The requests that [#takeSoon] has sent, and the owner through which it sent them.
     private final List<LockRequest> pending = new ArrayList<>(0);
 
     private @Nullable LockOwner pendingAt;
 
-    /// For each lock that was taken since the first mark, the modes of its key before.
+    /// For each lock taken since the first savepoint, the modes that its key had before.
     private final List<Undo> undo = new ArrayList<>(0);
 
     private boolean isMarked;
     private long timeoutNanos;
 
-    /// The number of a transaction that stores rows ahead of its commit, else 0.
+    /// The id of the transaction if it stores rows ahead of its commit, else 0.
     private long announced;
 
     /// Volatile, like the next two: written under `mutex` or by a canceller, read by any thread.
@@ -69,12 +70,12 @@ final class OwnedLocks {
     /// Which locks were forfeited.
     private enum Loss {
         NONE,
-        /// Only ACCESS SHARE. A snapshot stays right without it, so the owner may go on reading.
+        /// Only ACCESS SHARE locks. A snapshot stays correct without them, so reading may continue.
         READ_LOCKS,
         OTHERS
     }
 
-    /// @param session its process id; 0 for work of the node itself
+    /// @param session the session's process id; 0 for the node's own work
     /// @param isOnNode see [LeaderLocks#openOnNode]
     OwnedLocks(LocalLockOwners owners, int session, boolean isOnNode) {
         this.owners = owners;
@@ -86,7 +87,7 @@ final class OwnedLocks {
         timeoutNanos = nanos;
     }
 
-    /// An earlier cancellation is over: this statement may wait again.
+    /// Clears an earlier cancellation, so that the new statement can wait for locks.
     void beginStatement() {
         if (isCancelled) {
             isCancelled = false;
@@ -105,7 +106,7 @@ final class OwnedLocks {
         }
     }
 
-    /// How many keys are locked.
+    /// Returns the number of locked keys.
     int size() {
         return held.size();
     }
@@ -118,7 +119,7 @@ final class OwnedLocks {
         return request.isIncludedIn(modes(request.key()));
     }
 
-    /// False only with [Wait#NEVER].
+    /// Takes a lock unless it is already held. Returns false only with [Wait#NEVER].
     boolean take(LockRequest request, Wait wait) {
         return holds(request) || ask(request, wait);
     }
@@ -135,7 +136,8 @@ final class OwnedLocks {
         });
     }
 
-    /// A grant of a leader that is lost by now does not count: a reclaim may have missed it.
+    /// Records granted locks. A grant from a leader that has been lost since does not count,
+    /// because a reclaim may have missed it.
     private void record(LockOwner granter, List<LockRequest> requests) {
         mutex.lock();
         try {
@@ -201,7 +203,7 @@ final class OwnedLocks {
         return undo.size();
     }
 
-    /// Gives back all locks that were taken since the mark.
+    /// Releases all locks taken since the mark.
     void rollbackTo(int mark) {
         var kept = new HashMap<Key, Integer>();
         while (undo.size() > mark) {
@@ -211,7 +213,7 @@ final class OwnedLocks {
         reduce(kept);
     }
 
-    /// Keeps only these modes of these keys. Never fails.
+    /// Releases all but the given modes of the given keys. Never fails.
     void reduce(Map<Key, Integer> kept) {
         mutex.lock();
         try {
@@ -223,13 +225,13 @@ final class OwnedLocks {
                 present.reduce(kept);
             }
         } catch (LostException _) {
-            // The next leader only hears of what is still held.
+            // The reclaim at the next leader names only what is still held.
         } finally {
             mutex.unlock();
         }
     }
 
-    /// Runs `taking`, and gives back the modes of the key that it has added.
+    /// Runs `taking`, then releases the modes that it added to the key.
     void passThrough(Key key, Runnable taking) {
         int before = modes(key);
         taking.run();
@@ -245,7 +247,7 @@ final class OwnedLocks {
 
     /// Throws 40001 if locks were forfeited.
     ///
-    /// @param isWriting else the loss of read locks does not matter
+    /// @param isWriting if false, the loss of read locks is ignored
     void checkKept(boolean isWriting) {
         if (loss == Loss.OTHERS || (loss == Loss.READ_LOCKS && isWriting)) {
             throw lost();
@@ -262,12 +264,13 @@ final class OwnedLocks {
                 .withHint("The transaction might succeed if retried.");
     }
 
-    /// Before a commit: makes sure that the transaction and its session hold all their locks under
-    /// one leader, which will annul the commit before it takes them away. Answers the term that the
-    /// commit must name; 0 if there are no locks.
+    /// Prepares a commit: ensures that the transaction and its session hold all their locks at one
+    /// leader, which will annul the commit before it revokes them. Returns the term that the commit
+    /// must name, or 0 if there are no locks.
     ///
     /// @param advisory the session's locks
-    /// @param commit the id of the commit, which is not always `number`
+    /// @param commit the commit's id in the log, which differs from `number` if there is an
+    ///   idempotency key
     long fence(OwnedLocks advisory, long number, TxnId commit) {
         if (holder == null && advisory.holder == null) {
             return 0;
@@ -287,7 +290,7 @@ final class OwnedLocks {
         });
     }
 
-    /// For a commit that writes nothing: 40001 if a lock other than a read lock is lost.
+    /// Throws 40001 if a lock other than a read lock is lost. For a commit that writes nothing.
     void checkAtEnd() {
         var present = holder;
         if (present != null && present.isLost() && !holdsOnlyReadLocks()) {
@@ -303,8 +306,8 @@ final class OwnedLocks {
                                 && lock.getValue() == 1 << TableLockMode.ACCESS_SHARE);
     }
 
-    /// Tells the leader that a transaction stores rows ahead, so that it does not delete them as
-    /// left over. Each later leader is told too.
+    /// Tells the leader, and every later leader, that a transaction stores rows ahead of its
+    /// commit, so that they are not deleted as leftovers.
     void announce(long number) {
         var _ =
                 atLeader(present -> {
@@ -320,7 +323,8 @@ final class OwnedLocks {
         var _ = atLeader(present -> present.guard(number, descriptor));
     }
 
-    /// Runs `work` until a leader has answered it. Ends with 57P03 if none does for long.
+    /// Repeats `work` until a leader has served it. Fails with 57P03 if no leader does for ten
+    /// seconds.
     private <T> T atLeader(Function<LockOwner, T> work) {
         long began = 0;
         while (true) {
@@ -361,7 +365,7 @@ final class OwnedLocks {
         return present;
     }
 
-    /// Replaces a lost holder by one at the present leader, unless another thread was faster.
+    /// Replaces a lost owner by one at the current leader, unless another thread already has.
     private void moveFrom(@Nullable LockOwner former) {
         var next = owners.open(session, isOnNode);
         mutex.lock();
@@ -400,7 +404,8 @@ final class OwnedLocks {
         }
     }
 
-    /// Whether the locks are lost and the caller shall run [#recoverInBackground]. Any thread.
+    /// Returns true if the leader is lost and the caller must run [#recoverInBackground]. Any
+    /// thread.
     boolean beginRecovery() {
         var present = holder;
         return present != null && present.isLost() && isRecovering.compareAndSet(false, true);
@@ -414,7 +419,7 @@ final class OwnedLocks {
         }
     }
 
-    /// Tries once to reclaim the locks, if they are lost. Any thread.
+    /// Tries once to reclaim the locks if their leader is lost. Any thread.
     void recover() {
         var present = holder;
         try {
@@ -422,11 +427,11 @@ final class OwnedLocks {
                 moveFrom(present);
             }
         } catch (LostException | SqlException _) {
-            // No leader answers yet, and the next try follows soon.
+            // No leader responds yet; the next attempt follows soon.
         }
     }
 
-    /// Adds the table and advisory locks, and the lock that is waited for. Any thread.
+    /// Adds the held table and advisory locks and the awaited lock to a list. Any thread.
     void show(List<LockStatus> shown) {
         int pid = session;
         if (pid != 0) {
@@ -442,14 +447,14 @@ final class OwnedLocks {
         }
     }
 
-    /// Any thread.
+    /// Returns the awaited lock, or null. Any thread.
     @Nullable LockStatus awaited() {
         var present = holder;
         return present == null ? null : present.awaited();
     }
 
-    /// Ends this owner, but leaves the locks to the caller, who releases them when a commit is
-    /// decided. They are not reclaimed, since that commit is void under another leader.
+    /// Hands the locks to the caller, who releases them once a commit is decided. They are not
+    /// reclaimed after a change of leader, since the commit is void under another leader.
     @Nullable LockOwner detach() {
         var present = leave();
         if (present != null) {
@@ -458,7 +463,7 @@ final class OwnedLocks {
         return present;
     }
 
-    /// Takes back what [#detach] gave.
+    /// Undoes [#detach].
     void takeBack(LockOwner detached) {
         holder = detached;
         owners.add(this);
@@ -479,7 +484,7 @@ final class OwnedLocks {
         }
     }
 
-    /// Gives back everything. The owner may be used again, as a new one.
+    /// Releases all locks. The object can then be used again.
     void release() {
         var granter = pendingAt;
         if (granter != null) {

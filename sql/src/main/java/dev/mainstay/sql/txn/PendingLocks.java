@@ -6,20 +6,20 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Locks that are on their way from another node while a transaction goes on: so a statement waits
-/// for that node a few times, not for each row. One thread.
+/// Pipelines row lock requests to a remote leader, so that a statement waits for a few round trips
+/// instead of one per row. Not thread-safe.
 final class PendingLocks {
 
-    /// So many are asked for before anybody looks at the answers.
+    /// The most requests in flight before their replies are awaited.
     private static final int MAX = 1_000;
 
     private final ReplicatedStore replica;
     private final OwnedLocks locks;
 
-    /// Of keys that are to be inserted: what runs if somebody else has stored them.
+    /// For each key that is being inserted, the action to run if another transaction has stored it.
     private final Map<Key, Runnable> clashes = new HashMap<>();
 
-    /// How many are on their way.
+    /// The number of requests in flight.
     private int count;
 
     PendingLocks(ReplicatedStore replica, OwnedLocks locks) {
@@ -27,7 +27,7 @@ final class PendingLocks {
         this.locks = locks;
     }
 
-    /// False if the lock must be taken here and now.
+    /// Sends a request. Returns false if the caller must take the lock synchronously instead.
     boolean add(Key key, Strength strength, @Nullable Runnable clash) {
         if (!locks.takeSoon(new LockRequest(key, strength.mode()))) {
             return false;
@@ -42,7 +42,7 @@ final class PendingLocks {
         return true;
     }
 
-    /// Waits for all of them.
+    /// Waits for all requested locks, and reports duplicate keys.
     void settle() {
         if (count == 0) {
             return;
@@ -57,7 +57,7 @@ final class PendingLocks {
         clashes.clear();
     }
 
-    /// What was written under them is taken back.
+    /// Abandons the requests, because the writes that needed them are being rolled back.
     void giveUp() {
         clashes.clear();
         if (count > 0) {

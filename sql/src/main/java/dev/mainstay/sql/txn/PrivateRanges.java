@@ -15,19 +15,19 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Ranges of keys that a transaction has for itself until it commits. When its buffer grows, what
-/// lies there goes to the store ahead of the commit, in commands of their own, so that a load of
-/// any size needs little memory. One thread.
+/// Key ranges that only one transaction can see until it commits, such as a table that it has
+/// created. When the write buffer grows, rows in these ranges are *sent ahead*: stored by commands
+/// of their own before the commit, so that a load of any size needs little memory. Not thread-safe.
 ///
-/// A note in the store says that a range is being filled. The commit deletes it, and fails if
-/// somebody else did: whoever leads deletes notes of transactions that it does not know, with the
-/// rows.
+/// A marker in the store says that a range is being loaded (see [DeadRanges]). The commit deletes
+/// the marker, and fails if it is already gone: the leader deletes the markers and rows of
+/// transactions that it does not know.
 final class PrivateRanges {
 
-    /// In place of a command: rows of all commands.
+    /// A command number that stands for all commands.
     static final int ALL = -1;
 
-    /// Of one command, well below what an entry of the log takes.
+    /// The size of one log command, well below the limit of an entry.
     private static final long PIECE_BYTES = 700 << 10;
 
     private final ReplicatedStore replica;
@@ -35,7 +35,7 @@ final class PrivateRanges {
     private final Runnable announcement;
     private final List<Range> ranges = new ArrayList<>();
 
-    /// The store with what was sent ahead before a command, by the first for which it is good.
+    /// Views that include the rows sent ahead, by the first command that may read them.
     private final NavigableMap<Integer, ReadView> views = new TreeMap<>();
 
     private boolean isStale;
@@ -56,7 +56,7 @@ final class PrivateRanges {
         }
     }
 
-    /// @param announcement tells whoever leads that the transaction is open
+    /// @param announcement tells the leader that the transaction is open
     PrivateRanges(ReplicatedStore replica, WriteBuffer buffer, Runnable announcement) {
         this.replica = replica;
         this.buffer = buffer;
@@ -80,15 +80,15 @@ final class PrivateRanges {
         return null;
     }
 
-    /// The view in which rows of this range lie that were sent ahead before a command; null if none
-    /// were.
+    /// Returns the view with the rows that were sent ahead in this key's range before `command`, or
+    /// null if there are none.
     @Nullable ReadView view(byte[] key, int command) {
         var range = ranges.isEmpty() ? null : find(key);
         var known = range == null || !range.isNoted ? null : views.floorEntry(command);
         return known == null ? null : known.getValue();
     }
 
-    /// Whether this row was sent ahead since a command began.
+    /// Whether this row was sent ahead since `command` began.
     boolean hasJustSent(byte[] key, int command) {
         if ((!isStale && views.higherKey(command) == null) || !contains(key)) {
             return false;
@@ -98,9 +98,9 @@ final class PrivateRanges {
         return ReadSet.revision(replica.record(key)) != ReadSet.revision(before);
     }
 
-    /// A command begins: it sees what those before it wrote.
+    /// Lets a new command see the rows that earlier commands sent ahead.
     ///
-    /// @param areOthersOpen whether some of them go on later
+    /// @param areOthersOpen whether earlier commands may still continue, and so need their views
     void beginCommand(int command, boolean areOthersOpen) {
         if (isStale) {
             if (!areOthersOpen) {
@@ -111,8 +111,8 @@ final class PrivateRanges {
         }
     }
 
-    /// Sends rows of these ranges ahead, but for those of commands before `command`: the present
-    /// one reads them in the buffer. False if there were none.
+    /// Stores the buffered rows of these ranges. Rows that commands before `command` wrote stay in
+    /// the buffer, where the current command reads them. Returns false if nothing was sent.
     boolean sendAhead(int command, long id) {
         if (ranges.isEmpty()) {
             return false;
@@ -161,7 +161,8 @@ final class PrivateRanges {
         return DeadRanges.key(DeadRanges.FILLING, range.from);
     }
 
-    /// Void once somebody has taken the ranges for left over: nobody would look there again.
+    /// Commits a batch. Fails if the leader has deleted a marker, because rows stored after that
+    /// would never be cleaned up.
     private void commit(List<Write> writes) {
         var notes = new ArrayList<Expect>();
         for (var range : ranges) {
@@ -178,8 +179,8 @@ final class PrivateRanges {
         }
     }
 
-    /// What the commit has to do about the notes. It need not rely on ranges of these: only this
-    /// transaction changed them, by what it sent ahead.
+    /// Makes the commit delete the markers, and expect that they still exist. Also drops these
+    /// ranges from the read set: only this transaction changed them, by sending rows ahead.
     void finish(List<Write> writes, List<Expect> expects, List<KeyRange> unchanged) {
         unchanged.removeIf(range -> contains(range.from().bytes()));
         for (var range : ranges) {

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction relied on, to be checked when its commit is applied. One thread.
+/// The keys and ranges that a transaction depends on. They travel with its commit and are validated
+/// when the commit is applied. Not thread-safe.
 public final class ReadSet {
 
     private final ReplicatedStore replica;
@@ -24,18 +25,18 @@ public final class ReadSet {
     /// The revision since which no range may have changed.
     private long rangesAt;
 
-    /// What was expected of rows before it was changed, for going back.
+    /// The undo log of `keys`, for savepoints.
     private final List<Change> changes = new ArrayList<>();
 
-    /// Whether anybody may want to go back.
+    /// Whether a savepoint has been set, so that the undo log is needed.
     private boolean isMarked;
 
     private record Change(Key key, @Nullable Expect before) {}
 
-    /// What [#rollbackTo] needs.
+    /// A savepoint of the read set.
     record State(int changes, int ranges, long rangesAt) {}
 
-    /// @param fresh nobody else changes what lies there
+    /// @param fresh ranges that no other transaction can change, and that need no validation
     ReadSet(ReplicatedStore replica, WriteBuffer buffer, PrivateRanges fresh) {
         this.replica = replica;
         this.buffer = buffer;
@@ -78,7 +79,7 @@ public final class ReadSet {
         }
     }
 
-    /// What is known to be so before the commit says it.
+    /// Returns the 40001 error for a concurrent "update" or "delete".
     static SqlException broken(String change) {
         return new SqlException(
                 SqlState.T_R_SERIALIZATION_FAILURE,
@@ -94,9 +95,10 @@ public final class ReadSet {
                 .withHint("The transaction might succeed if retried.");
     }
 
-    /// First committer wins: whoever reads a fixed view may not change what changed behind it.
+    /// Enforces "first committer wins": throws 40001 if a transaction with a fixed snapshot locks a
+    /// row that has changed since the snapshot.
     ///
-    /// @param known what the view shows of the key
+    /// @param known the key's record in the snapshot
     static void checkUnchanged(
             byte @Nullable [] record, byte @Nullable [] known, Strength strength) {
         if (revision(record) != revision(known)
@@ -107,12 +109,12 @@ public final class ReadSet {
         }
     }
 
-    /// Of a stored record; 0 for none.
+    /// Returns the revision of a stored record, or 0 for null.
     static long revision(byte @Nullable [] record) {
         return record == null ? 0 : VersionRecords.modRevision(record);
     }
 
-    /// The key is still as this record shows it; null: it is absent.
+    /// Expects the key to keep this record, or to stay absent if the record is null.
     void onRecord(byte[] key, byte @Nullable [] record) {
         var stored = Key.wrap(key);
         on(
@@ -121,7 +123,8 @@ public final class ReadSet {
                         : new Expect.AtRevision(stored, VersionRecords.modRevision(record)));
     }
 
-    /// The first expectation holds, but for one that only needs the key to exist.
+    /// Adds an expectation. The first expectation for a key stays, unless it only requires that the
+    /// key exists.
     void on(Expect expect) {
         if (fresh.contains(expect.key().bytes())) {
             return;
@@ -140,7 +143,7 @@ public final class ReadSet {
         return new State(changes.size(), ranges.size(), rangesAt);
     }
 
-    /// Forgets what was relied on since.
+    /// Removes everything that was added since the savepoint.
     void rollbackTo(State state) {
         while (changes.size() > state.changes) {
             var change = changes.removeLast();
@@ -154,20 +157,20 @@ public final class ReadSet {
         rangesAt = state.rangesAt;
     }
 
-    /// A key has a new revision that nobody else gave it.
+    /// Updates an expectation after this transaction itself caused the key's new revision.
     void renew(Key key, long before, long now) {
         if (keys.get(key) instanceof Expect.AtRevision at && at.revision() == before) {
             keys.put(key, new Expect.AtRevision(key, now));
         }
     }
 
-    /// The range did not change since `revision`.
+    /// Expects that the range has not changed since `revision`.
     void onRange(KeyRange range, long revision) {
         rangesAt = ranges.isEmpty() ? revision : Math.min(rangesAt, revision);
         ranges.add(range);
     }
 
-    /// Whether the transaction has looked for this key, by itself or in a range.
+    /// Whether the transaction has read this key, alone or as part of a range.
     boolean covers(byte[] key) {
         var stored = Key.wrap(key);
         return keys.containsKey(stored)

@@ -1,15 +1,15 @@
 package dev.mainstay.sql.txn;
 
-/// How new the state must be that statements read.
+/// How fresh the snapshots of a session's statements must be.
 ///
-/// @param staleMillis how old it may be at most when [Mode#BOUNDED]
-/// @param whenStale what happens if that is not proven
-/// @param lsn a position that it must contain, whatever the mode
+/// @param staleMillis the greatest allowed staleness with [Mode#BOUNDED]
+/// @param whenStale what happens if that bound cannot be proven
+/// @param lsn an LSN that the snapshot must include, in every mode
 public record Recency(Mode mode, long staleMillis, WhenStale whenStale, long lsn) {
 
     public static final Recency STRICT = new Recency(Mode.STRICT, 0, WhenStale.WAIT, 0);
 
-    /// As `ha.stale_action`.
+    /// The values of `ha.stale_action`.
     public enum WhenStale {
         WAIT,
         /// Reads what the leader has.
@@ -17,18 +17,17 @@ public record Recency(Mode mode, long staleMillis, WhenStale whenStale, long lsn
         ERROR
     }
 
-    /// As `ha.read_mode`.
+    /// The values of `ha.read_mode`.
     public enum Mode {
-        /// Everything that was acknowledged, to anyone.
+        /// Every commit that was acknowledged to any client.
         STRICT,
-        /// Everything up to a position that the session names.
+        /// Every commit up to an LSN that the session names.
         SESSION,
         BOUNDED,
-        /// Whatever this node has.
+        /// Whatever this node has applied.
         LOCAL
     }
 
-    /// Whether reads see what this node happens to have.
     boolean isLocal() {
         return mode == Mode.LOCAL;
     }

@@ -10,24 +10,28 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Whether local queries of a follower go with what it replays, stay at one state of it, or follow
-/// with a delay. Beneath them replay goes on: the log is written and counted, and need not be kept,
-/// and the node can lead at any time. What the queries see lies on the disk meanwhile. Any thread.
+/// Pauses or delays what local reads on a follower see, for `pg_wal_replay_pause()` and
+/// `recovery_min_apply_delay`. Thread-safe.
+///
+/// Only the reads are held back, by keeping old views open. The node keeps storing and applying the
+/// log, counts towards the majority, need not retain entries, and can become the leader at any
+/// time. The old views take disk space meanwhile.
 public final class ReplayControl {
 
-    /// In so many steps queries go through the time of a delay.
+    /// The number of views kept across the length of a delay.
     private static final int STEPS = 60;
 
     private final Supplier<ReadView> newest;
     private final BooleanSupplier isForced;
 
-    /// A state, and when it was the newest.
+    /// A view, and the time at which it was the newest.
     private record Step(SharedView view, long nanos) {}
 
-    /// Guarded by `this`: those that queries will come to, oldest first.
+    /// The views that delayed reads will advance to, oldest first. Guarded by `this`.
     private final Deque<Step> steps = new ArrayDeque<>();
 
-    /// What queries show unless it is the newest. Volatile, like the next: changed under `this`.
+    /// The view that reads see; null for the newest. Volatile, like `isPaused`: written under
+    /// `this`.
     private volatile @Nullable SharedView shown;
 
     private volatile boolean isPaused;
@@ -35,8 +39,8 @@ public final class ReplayControl {
     /// Guarded by `this`.
     private boolean isDelayed;
 
-    /// @param isForced whether queries go on whatever was said: this node leads, its disk is full,
-    ///   or its state is wrong
+    /// @param isForced whether pause and delay must end, because this node leads, its disk is full,
+    ///   or its state is corrupt
     public ReplayControl(Supplier<ReadView> newest, BooleanSupplier isForced) {
         this.newest = newest;
         this.isForced = isForced;
@@ -60,17 +64,17 @@ public final class ReplayControl {
         return position() != null && isPaused;
     }
 
-    /// To be called now and then.
+    /// Ends the pause and the delay if they may no longer last. Must be called periodically.
     public void look() {
         if (shown != null && isForced.getAsBoolean()) {
             goOn();
         }
     }
 
-    /// To be called now and then: a delay is longer by the time in between.
+    /// Advances delayed reads. Must be called periodically; the interval adds to the delay.
     ///
-    /// @param nowNanos as [System#nanoTime]
-    /// @param delayNanos for how long queries shall not show what this node has; 0 for no delay
+    /// @param nowNanos from [System#nanoTime]
+    /// @param delayNanos how far reads lag behind this node's state; 0 for no delay
     public synchronized void delay(long nowNanos, long delayNanos) {
         if (delayNanos == 0 || isForced.getAsBoolean()) {
             endDelay();
@@ -115,7 +119,7 @@ public final class ReplayControl {
         }
     }
 
-    /// The state that queries show; null if it is the newest.
+    /// Returns the view that local reads must use, or null if they see the newest state.
     public @Nullable ReadView view() {
         look();
         for (var present = shown; present != null; present = shown) {
@@ -127,14 +131,15 @@ public final class ReplayControl {
         return null;
     }
 
-    /// Where that is; null if it is the newest.
+    /// Returns the position of [#view], or null if local reads see the newest state.
     public @Nullable Position position() {
         try (var view = view()) {
             return view == null ? null : view.position();
         }
     }
 
-    /// Before local queries write temporary tables, which they would not find.
+    /// Fails while reads are paused or delayed. Called before a session writes temporary tables,
+    /// since it would not see its own commit.
     void checkIsNewest() {
         if (isPaused()) {
             throw new SqlException(SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "recovery is paused")

@@ -12,16 +12,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The replicated store as transactions need it: what the node puts under [Database]. Blocking, any
-/// thread. Failures are `SqlException`s: 57P03 when nothing can be proven or proposed now, 08007
-/// when the outcome is unknown.
+/// The replicated store as transactions use it. The server implements it on top of Raft, and tests
+/// in memory. Methods may block and are thread-safe. They fail with an `SqlException`: 57P03 if no
+/// read can be proven fresh or no write proposed now, and 08007 if a commit's outcome is unknown.
 public interface ReplicatedStore {
 
-    /// A view that is as new as it must be; waits for it.
+    /// Opens a view that is as fresh as `recency` demands, waiting if necessary.
     ReadView open(Recency recency);
 
-    /// Waits until this node has all that was acknowledged, as a strict read does, but gives up
-    /// after a moment, and at once if no leader is known.
+    /// Waits until this node has all acknowledged commits, like a strict read, but gives up after a
+    /// moment, and at once if no leader is known.
     default void tryCatchUp() {
         open(Recency.STRICT).close();
     }
@@ -30,45 +30,48 @@ public interface ReplicatedStore {
     /// Does not wait.
     boolean allows(Feature feature);
 
-    /// Waits until the members of a new cluster have agreed on a format with SQL; 57P03 if they do
-    /// not.
+    /// Waits until the members of a new cluster have agreed on a format that includes SQL. Fails
+    /// with 57P03 if they do not.
     default void awaitFormat() {}
 
-    /// Of views that are no newer than they must be.
+    /// Returns the control that pauses or delays local reads on a follower.
     ReplayControl replay();
 
-    /// The newest state that this node has.
+    /// Opens a view of the newest state that this node has applied.
     ReadView open();
 
-    /// A state that a transaction of another node has exported, read there; null if none that
-    /// answers has one of this name. This node shows at least the same afterwards.
+    /// Returns a remote view of a snapshot that was exported on another node, or null if no
+    /// reachable node knows the name. Afterwards this node's state is at least as new as the
+    /// snapshot.
     default @Nullable ReadView exportedElsewhere(String name) {
         return null;
     }
 
-    /// What was committed, in the order of the log.
+    /// Returns the feed of committed changes, in log order.
     Feed feed();
 
-    /// Bytes of applied commands: the same number for the same state on every node.
+    /// Returns this node's LSN: the bytes of commands applied so far. The same state has the same
+    /// LSN on every node.
     long lsn();
 
-    /// One key as this node has it now: a revision of 8 bytes, then the value.
+    /// Returns a key's newest record on this node, or null: an 8-byte revision followed by the
+    /// value.
     byte @Nullable [] record(byte[] key);
 
     /// Whether a key that existed at `revision` has never been deleted since.
     boolean hasLasted(byte[] key, long revision);
 
-    /// Roughly how many bytes the keys `from <= key < to` take here.
+    /// Estimates how many bytes the keys `from <= key < to` take on this node; 0 if unknown.
     long sizeOf(byte[] from, byte[] to);
 
-    /// A fresh number for a transaction, as `pg_current_xact_id()` shows it.
+    /// Returns a new transaction id, as `pg_current_xact_id()` shows it.
     long newId();
 
-    /// What the log says of a transaction, as this node knows it now.
+    /// Returns the log's verdict on a transaction as far as this node has applied it, or null.
     @Nullable TransactionStatus status(TxnId id);
 
-    /// The term in which this node leads; 0 while another does, or nobody. The same number means
-    /// that nobody else has led meanwhile.
+    /// Returns the term in which this node leads, or 0 if it does not lead. If two calls return the
+    /// same term, no other node has led in between.
     long term();
 
     /// Whether this node does not lead, and so refuses writes with 25006.
@@ -76,23 +79,23 @@ public interface ReplicatedStore {
         return term() == 0;
     }
 
-    /// The term of the last leader before this node, which leads in `term`; 0 if that is not known.
+    /// Returns the term of the leader that preceded this node's `term`, or 0 if it is unknown.
     long termBefore(long term);
 
-    /// Has all other members that answer reclaim their locks from this node, which has just begun
-    /// to lead in `term`. Returns when they are done, or too slow.
+    /// Asks the other members to reclaim their locks from this node, which has just begun to lead
+    /// in `term`. Returns when they have finished or timed out.
     void awaitReclaims(long term);
 
-    /// Whether [#status] still knows all that was decided after this revision.
+    /// Whether [#status] still knows every outcome that was decided after this revision.
     boolean remembersOutcomesSince(long revision);
 
-    /// A new owner in the lock table of the leader, while that is another node. Waits for a leader;
+    /// Creates an owner in the lock table of a remote leader. Waits for a leader, and fails with
     /// 57P03 if there is none.
     ///
-    /// @param session the process id of the owner
+    /// @param session the process id of the owner's session
     LockOwner placeElsewhere(int session);
 
-    /// The sessions that a session waits for, as the leader knows them; empty if none answers.
+    /// Asks the leader which sessions block a session. Empty if no leader responds.
     List<Integer> blockersElsewhere(int session);
 
     /// See [Database#countElsewhere].
@@ -107,40 +110,43 @@ public interface ReplicatedStore {
     /// Records how long one commit spent in all its calls of [#awaitCopies].
     default void waitedForCopies(long nanos) {}
 
-    /// Waits until this node shows what it knew to be committed when it was called.
+    /// Waits until this node has applied everything that it knew to be committed at the time of the
+    /// call.
     void catchUp();
 
-    /// Sees to it that a transaction can never commit, unless it already has; answers which. Null
-    /// if that is forgotten, 57P03 if it cannot be done now.
+    /// Ensures that a transaction can never commit unless it already has, and returns its final
+    /// status. Returns null if the log has forgotten it. Fails with 57P03 if the log cannot be
+    /// written now.
     @Nullable TransactionStatus annul(TxnId id);
 
-    /// Proposes the effects and waits until they are applied here. `conflict` and `committed` are
-    /// values, since both happen to correct programs. 08007 names the id of the effects, so they
-    /// must be those of a client's own transaction.
+    /// Proposes the effects and waits until they are applied on this node. A conflict is a result
+    /// and not an exception, since it happens to correct programs. Error 08007 names the id of the
+    /// effects, so they must belong to a client's own transaction.
     Answer commitForClient(Effects effects);
 
-    /// As [#commitForClient], for what the engine writes on its own behalf, such as a block of a
-    /// sequence or a part of a load. Never fails with 08007.
+    /// Like [#commitForClient], for the engine's own writes, such as a block of a sequence or a
+    /// part of a load. Never fails with 08007.
     default Answer commit(Effects effects) {
         return InternalCommits.run(() -> commitForClient(effects));
     }
 
-    /// As [#commit], for effects that only a change of leader can refuse. Returns null if this
-    /// node, leading in their `lockTerm`, has given them their place in the log before they were
-    /// decided; then `over` hears once, on any thread, what became of them, and must not block.
+    /// Commits asynchronously effects that only a change of leader can reject. Returns null if this
+    /// node, leading in their `lockTerm`, appended them to its log before they were decided. In
+    /// that case `onOutcome` is called once, on any thread, and must not block. Otherwise behaves
+    /// like [#commitForClient].
     default @Nullable Answer commitEarly(
             Effects effects, SessionAsyncCommits.Author author, Consumer<TransactionStatus> over) {
         return commitForClient(effects);
     }
 
-    /// What a transaction wants to write, and what it relied on.
+    /// A transaction's writes and read set, ready to be proposed.
     ///
-    /// @param id under which the log remembers it
-    /// @param readAt ranges must not have changed since this revision
-    /// @param lockTerm the commit is void in another term; 0: in none
-    /// @param purged rows that nobody needs any more, and that go with the commit; alone: such
-    ///   effects rely on no range and no term
-    /// @param timeoutMillis how long a majority is waited for; 0: as long as is usual on this node
+    /// @param id the id under which the log records the outcome
+    /// @param readAt the revision since which `ranges` must not have changed
+    /// @param lockTerm the only term in which the commit is valid; 0 for any
+    /// @param purged a range of unreachable rows to delete with the commit; such effects have
+    ///   neither `ranges` nor a `lockTerm`
+    /// @param timeoutMillis how long to wait for a majority; 0 for the node's default
     record Effects(
             TxnId id,
             long readAt,
@@ -161,12 +167,12 @@ public interface ReplicatedStore {
             this(id, readAt, lockTerm, writes, expects, ranges, null, 0);
         }
 
-        /// Under a number of [#newId].
+        /// Returns effects that delete a range, under an id from [#newId].
         static Effects purging(KeyRange range, long id, List<Write> writes, List<Expect> expects) {
             return new Effects(new TxnId(0, id), 0, 0, writes, expects, List.of(), range, 0);
         }
 
-        /// Under a transaction's number, as [#newId] gives it.
+        /// Takes an id from [#newId].
         Effects(
                 long id,
                 long readAt,
@@ -177,7 +183,7 @@ public interface ReplicatedStore {
             this(new TxnId(0, id), readAt, lockTerm, writes, expects, ranges);
         }
 
-        /// Writes of their own, under a number of [#newId].
+        /// Creates effects without ranges or a term, under an id from [#newId].
         Effects(long id, List<Write> writes, List<Expect> expects) {
             this(id, 0, 0, writes, expects, List.of());
         }
@@ -194,7 +200,7 @@ public interface ReplicatedStore {
     enum Answer {
         COMMITTED,
         CONFLICT,
-        /// The leader in whose term the locks were held leads no longer.
+        /// The leader that granted the locks no longer leads.
         WRONG_TERM
     }
 }

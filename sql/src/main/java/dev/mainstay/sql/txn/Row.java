@@ -4,10 +4,13 @@ import dev.mainstay.statemachine.mvcc.VersionRecords;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// One row or entry: `revision` is 0 for this transaction's own write.
+/// The stored value of a row or an index entry.
+///
+/// @param offset where the value begins in its array
+/// @param revision the revision that wrote it; 0 for the transaction's own write
 public record Row(byte[] value, int offset, long revision) {
 
-    /// Whether both have the same value, whoever wrote it.
+    /// Whether both have the same value, regardless of their revisions.
     public boolean isSame(@Nullable Row other) {
         return other != null
                 && Arrays.equals(

@@ -10,29 +10,30 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What one transaction says of rows whose keys alone would mislead whoever has waited for them:
-/// those that got another primary key go on there, and those that were deleted are gone, though
-/// another row may have their key. One thread.
+/// Lets a statement that waited for a row lock follow the row, as PostgreSQL follows `t_ctid`. The
+/// key alone can mislead: an UPDATE may have given the row another primary key, or the row was
+/// deleted and a new row has taken its key. One instance per transaction; not thread-safe.
 ///
-/// It stands in notes in the store, which are needed no longer than statements run. A note's key is
-/// the catalog's byte, [#MOVED] and the row's key as others knew it; its value is the new one, or
-/// empty.
+/// The writer records both cases in marker keys, which are needed only as long as statements run. A
+/// marker's key is the catalog's byte, [#MOVED], and the row's key as other transactions knew it.
+/// Its value is the new key, or empty if the row was deleted.
 public final class RowMoves {
 
     private static final byte MOVED = CatalogPrefix.MOVED_ROW;
     private static final byte[] NOWHERE = {};
 
-    /// Notes deleted by one command.
+    /// The most markers that one command deletes.
     private static final int PIECE = 5_000;
 
     private final Transaction transaction;
     private final ReplicatedStore replica;
     private final PrivateRanges fresh;
 
-    /// By which keys others know the rows that this transaction has moved.
+    /// For each row that this transaction has moved, by its new key: the key that other
+    /// transactions know.
     private final Map<Key, Key> origins = new HashMap<>();
 
-    /// What `origins` said before each change of it.
+    /// The undo log of `origins`, for savepoints.
     private final List<Change> changes = new ArrayList<>();
 
     private record Change(Key key, @Nullable Key before) {}
@@ -43,12 +44,12 @@ public final class RowMoves {
         this.replica = replica;
     }
 
-    /// Where a row went, and the revision since when it is there.
+    /// A row's new key, and the revision since which it has that key.
     ///
-    /// @param to null if it was deleted
+    /// @param to null if the row was deleted
     public record Move(byte @Nullable [] to, long revision) {}
 
-    /// This transaction gives a row another key, and is about to write it there.
+    /// Records that this transaction changes a row's key. Call it before writing the new key.
     public void moved(byte[] from, byte[] to) {
         inserted(to);
         var origin = origin(from);
@@ -58,7 +59,7 @@ public final class RowMoves {
         }
     }
 
-    /// This transaction deletes a row.
+    /// Records that this transaction deletes a row.
     public void deleted(byte[] row) {
         if (!origins.isEmpty() && origins.containsKey(Key.wrap(row))) {
             var origin = origin(row);
@@ -68,14 +69,15 @@ public final class RowMoves {
         }
     }
 
-    /// This transaction is about to write a new row. What had its key before was deleted.
+    /// Records that this transaction is about to insert a row. If it has deleted a row with the
+    /// same key, the marker tells the two apart.
     public void inserted(byte[] row) {
         if (transaction.hasWritten(row) && !transaction.hasWritten(key(row))) {
             transaction.put(key(row), NOWHERE);
         }
     }
 
-    /// Null if nobody else knows the row.
+    /// Returns the key by which other transactions know a row, or null if they do not know the row.
     private @Nullable Key origin(byte[] row) {
         var now = Key.wrap(row);
         var origin = origins.get(now);
@@ -106,11 +108,11 @@ public final class RowMoves {
         }
     }
 
-    /// What other transactions have done with the row that had this key in the statement's
-    /// snapshot, or at revision `since` if that is later; null if the row is still there.
+    /// Returns where other transactions have moved the row that had this key in the statement's
+    /// snapshot, or at revision `since` if that is later. Returns null if the row is still there.
     ///
-    /// Other rows may have had the key meanwhile and left notes of their own. So only the first
-    /// note counts, and only if the row lasted until then.
+    /// Other rows may have had the key in the meantime and left markers of their own. So only the
+    /// first marker counts, and only if the row existed until then.
     public @Nullable Move find(byte[] row, long since) {
         long from = Math.max(since, snapshotRevision());
         var now = replica.record(row);
@@ -131,8 +133,8 @@ public final class RowMoves {
         }
     }
 
-    /// Whether another transaction has changed the row since the statement's snapshot, and code
-    /// within the statement wrote the row last.
+    /// Whether another transaction has changed the row since the statement's snapshot, and a
+    /// trigger or function within the statement wrote it last.
     public boolean endsInCode(byte[] row) {
         var own = transaction.buffer.get(row);
         return own != null
@@ -153,7 +155,7 @@ public final class RowMoves {
                 .array();
     }
 
-    /// Deletes notes that are no newer than `revision`.
+    /// Deletes a batch of the markers that are no newer than `revision`.
     static void forget(Transaction transaction, long revision) {
         int count = 0;
         byte[] end = {Keyspace.CATALOG, MOVED + 1};

@@ -4,7 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The marks of one transaction, to which it can return. One thread.
+/// The savepoints of one transaction. Each is a mark in all parts of the transaction's state. Not
+/// thread-safe.
 final class Savepoints {
 
     private final WriteBuffer buffer;
@@ -15,7 +16,7 @@ final class Savepoints {
     private final TablesInUse tables;
     private final List<Mark> marks = new ArrayList<>();
 
-    /// Marks before this one can no longer be returned to.
+    /// Rolling back to a mark below this index is no longer possible.
     private int voidMarks;
 
     private record Mark(
@@ -51,9 +52,9 @@ final class Savepoints {
         return marks.size() - 1;
     }
 
-    /// The locks stay.
+    /// Rolls back everything but the locks.
     ///
-    /// @param isReadRelied whether what was read since counts all the same
+    /// @param isReadRelied whether the reads made since the mark stay in the read set
     void rollbackTo(int number, boolean isReadRelied) {
         var mark = marks.get(number);
         buffer.rollbackTo(mark.writes);
@@ -61,7 +62,7 @@ final class Savepoints {
         moves.rollbackTo(mark.moves);
 
         if (!isReadRelied) {
-            // What nobody relies on any more, others may change.
+            // Other transactions may change what only the undone work depended on.
             reliance.rollbackTo(mark.relied);
         }
         marks.subList(number + 1, marks.size()).clear();
@@ -78,7 +79,7 @@ final class Savepoints {
         }
     }
 
-    /// No mark so far can be returned to; answers what [#restore] needs to take that back.
+    /// Invalidates all existing marks. Returns the argument for [#restore], which undoes that.
     int makeVoid() {
         int before = voidMarks;
         voidMarks = marks.size();

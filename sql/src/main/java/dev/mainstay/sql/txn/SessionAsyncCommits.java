@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The commits of one session that returned before a majority had them, until it is known what
-/// became of them. Its session's thread asks, any thread answers.
+/// Tracks one session's asynchronous commits until their outcomes are known. The session's thread
+/// begins and awaits them; any thread reports an outcome.
 public final class SessionAsyncCommits {
 
     private static final long LOOK_MILLIS = 20;
@@ -20,34 +20,33 @@ public final class SessionAsyncCommits {
     private final ReentrantLock monitor = new ReentrantLock();
     private final Condition news = monitor.newCondition();
 
-    /// Guarded by `monitor`, as the next: the transactions that were lost, by their numbers.
+    /// The ids of lost transactions that have not been reported yet. Guarded by `monitor`.
     private final List<Long> lost = new ArrayList<>();
 
-    /// How many are under way. Changed under `monitor`.
+    /// The number of commits in flight. Changed under `monitor`.
     private final AtomicInteger open = new AtomicInteger();
 
-    /// Changed under `monitor`, volatile for a glance.
+    /// Changed under `monitor`; volatile so that it can be checked without the lock.
     private volatile boolean hasLost;
 
-    /// How many have been lost.
+    /// The total number of lost commits.
     private final AtomicInteger losses = new AtomicInteger();
 
-    /// The term in which the last one was committed. The session's thread only, as the next.
+    /// The term of the last asynchronous commit. Only the session's thread uses this field and the
+    /// next.
     private long term;
 
     private int lossesBefore;
 
-    /// Who commits, for those who look for what was lost.
-    ///
-    /// @param processId of the session
+    /// Identifies the committing session, for the report of lost commits.
     public record Author(String database, String user, int processId) {}
 
-    /// Whether there has been any.
+    /// Whether the session has ever committed asynchronously.
     public boolean isUsed() {
         return term != 0;
     }
 
-    /// Whether it is not known yet what became of some.
+    /// Whether the outcome of any commit is still unknown.
     public boolean isUnderWay() {
         return open.get() > 0;
     }
@@ -66,7 +65,7 @@ public final class SessionAsyncCommits {
         }
     }
 
-    /// One of them is over.
+    /// Records the outcome of one commit.
     void end(long id, boolean isLost) {
         monitor.lock();
         try {
@@ -75,7 +74,8 @@ public final class SessionAsyncCommits {
                 hasLost = true;
                 losses.incrementAndGet();
             }
-            // Last: whoever sees that none is under way also sees what was lost.
+            // This comes last, so that a thread which sees no commit in flight also sees the
+            // losses.
             open.decrementAndGet();
             news.signalAll();
         } finally {
@@ -83,10 +83,10 @@ public final class SessionAsyncCommits {
         }
     }
 
-    /// Waits until this node shows all of them, or has lost them. 57P03 if nobody can tell for
-    /// long.
+    /// Waits until every commit is applied on this node or lost. Fails with 57P03 after ten
+    /// seconds.
     ///
-    /// @param check throws if the wait shall end
+    /// @param check throws to end the wait
     public void await(Runnable check) {
         if (open.get() == 0) {
             return;
@@ -114,13 +114,13 @@ public final class SessionAsyncCommits {
         }
     }
 
-    /// The session's next transaction begins: it may rely on those before.
+    /// Marks the start of the session's next transaction, which may depend on the earlier ones.
     public void beginTransaction() {
         lossesBefore = losses.get();
     }
 
-    /// 40001 if one was lost since then: a transaction may not survive those that it came after.
-    /// Ask whether some are under way before, not after.
+    /// Throws 40001 if a commit was lost since [#beginTransaction]: a transaction must not survive
+    /// its predecessors. Call [#isUnderWay] before this method, not after it.
     public void checkNothingLost() {
         if (losses.get() != lossesBefore) {
             throw new SqlException(
@@ -131,7 +131,7 @@ public final class SessionAsyncCommits {
         }
     }
 
-    /// The numbers of transactions that were lost since this was asked last.
+    /// Returns the ids of the transactions that were lost since the last call.
     public List<Long> takeLost() {
         if (!hasLost) {
             return List.of();

@@ -14,26 +14,27 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// One session as the lock table knows it: its process id and its advisory locks. Every commit of
-/// the session depends on these locks too. The session's thread, but where a method says otherwise.
+/// A session's process id and advisory locks. Every commit of the session depends on these locks as
+/// well as on its own. Used by the session's thread, unless a method says otherwise.
 public final class SessionLocks {
     /// How long an unlock waits for a commit of the session that the log has not decided yet.
     private static final long PATIENCE_SECONDS = 2;
 
     private final int processId;
 
-    /// In the leader's lock table, and in this node's (`ha.advisory_lock_scope = node`).
+    /// The locks in the leader's lock table. `onNode` has those in this node's table
+    /// (`ha.advisory_lock_scope = node`).
     final OwnedLocks inCluster;
 
     private final OwnedLocks onNode;
 
-    /// Held while the locks change, since a late unlock runs on another thread.
+    /// Held while the locks change, since a delayed unlock runs on another thread.
     private final ReentrantLock use = new ReentrantLock();
 
-    /// Guarded by `use`. The modes to keep of locks that wait for `commits` to be given back.
+    /// The modes to keep of the locks whose release waits for `commits`. Guarded by `use`.
     private final Map<Key, Integer> unlocking = new HashMap<>();
 
-    /// Done when the log has decided all commits for which the session did not wait.
+    /// Completes when the log has decided all commits that the session did not wait for.
     private CompletableFuture<?> commits = CompletableFuture.completedFuture(true);
 
     /// The name of an advisory lock: one 64-bit number, or a pair of 32-bit numbers.
@@ -66,7 +67,8 @@ public final class SessionLocks {
         return processId;
     }
 
-    /// The mode that every build asks another node for, so that they meet in a mixed cluster.
+    /// Returns the row lock mode that stands for an advisory lock. All builds must use the same
+    /// modes, so that their locks conflict in a mixed cluster.
     private static int mode(boolean isShared) {
         return (isShared ? Strength.SHARE : Strength.UPDATE).mode();
     }
@@ -75,9 +77,10 @@ public final class SessionLocks {
         return advisory.request().mode() == mode(true);
     }
 
-    /// False only with [Wait#NEVER]. A lock that the session holds already keeps its scope.
+    /// Takes an advisory lock. Returns false only with [Wait#NEVER]. A lock that the session
+    /// already holds keeps its scope.
     ///
-    /// @param isOnNode whether a new lock only meets those of this node
+    /// @param isOnNode whether a new lock conflicts only with locks on this node
     /// @param check throws if the statement is cancelled
     public boolean take(
             Name name, boolean isShared, boolean isOnNode, Wait wait, long millis, Runnable check) {
@@ -93,7 +96,7 @@ public final class SessionLocks {
             owner.beginStatement();
             check.run();
             if (owner.holds(request)) {
-                // The answer says that the session holds the lock now.
+                // Returning true claims that the session still holds the lock.
                 owner.checkAtEnd();
             } else if (!take(owner, request, wait)) {
                 return false;
@@ -109,14 +112,14 @@ public final class SessionLocks {
         try {
             return owner.take(request, wait);
         } catch (RuntimeException e) {
-            // The leader may have granted it before this node failed.
+            // The leader may have granted the lock before the request failed here.
             owner.reduce(Map.of(request.key(), owner.modes(request.key())));
             throw e;
         }
     }
 
-    /// Gives back the other modes of these locks, but not before the session's commits are decided:
-    /// the next holder must see them.
+    /// Releases all but the given modes of these locks. The release waits until the session's
+    /// commits are decided, because the next holder must see them.
     public void keep(Map<Name, Kept> locks) {
         if (locks.isEmpty()) {
             return;
@@ -173,7 +176,8 @@ public final class SessionLocks {
         }
     }
 
-    /// The session goes on before the log has decided a commit. Complete the answer once it has.
+    /// Registers a commit that the session does not wait for. The caller completes the returned
+    /// future once the log has decided the commit.
     CompletableFuture<Boolean> beginCommit() {
         var decided = new CompletableFuture<Boolean>();
         commits = commits.isDone() ? decided : CompletableFuture.allOf(commits, decided);
@@ -191,7 +195,8 @@ public final class SessionLocks {
         return inCluster.hasLost();
     }
 
-    /// The session has given up all its advisory locks, so an earlier loss no longer matters.
+    /// Clears an earlier loss of locks. Call it once the session has released all its advisory
+    /// locks.
     public void forgetLoss() {
         if (inCluster.hasLost()) {
             inCluster.release();
@@ -204,13 +209,13 @@ public final class SessionLocks {
         onNode.cancel();
     }
 
-    /// The advisory lock that the session waits for. Any thread.
+    /// Returns the advisory lock that the session waits for, or null. Any thread.
     public @Nullable LockStatus awaited() {
         var awaited = inCluster.awaited();
         return awaited != null ? awaited : onNode.awaited();
     }
 
-    /// The session ends.
+    /// Releases all locks as soon as the session's commits are decided.
     public void close() {
         Runnable release =
                 () -> {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One state that several read: it is closed with the last of them. Any thread.
+/// A reference-counted view, which is closed when its last reader closes. Thread-safe.
 public final class SharedView {
 
     private final ReadView view;
@@ -18,22 +18,21 @@ public final class SharedView {
     /// Guarded by `this`.
     private int readers;
 
-    /// Whoever began to share it.
     private final Reader owner;
 
-    /// @param view belongs to this from now on
+    /// @param view is owned and closed by this object from now on
     public SharedView(ReadView view) {
         this.view = view;
         readers = 1;
         owner = new Reader();
     }
 
-    /// The view of whoever shares: nobody else may join once it is closed.
+    /// Returns the first reader's handle. Once that handle is closed, no further reader can join.
     public ReadView owner() {
         return owner;
     }
 
-    /// Null if its owner has closed it.
+    /// Returns a handle for another reader, or null if the owner has closed its handle.
     public synchronized @Nullable ReadView join() {
         if (owner.isClosed) {
             return null;

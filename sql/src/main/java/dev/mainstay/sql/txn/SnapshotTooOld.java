@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// What a query hears whose state was kept for as long as it may be.
+/// The error of a query whose snapshot has exceeded its age or space limit.
 public final class SnapshotTooOld {
 
     public static final String MESSAGE = "snapshot too old";

@@ -5,50 +5,52 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the statements of a transaction see: the present one, and those that go on later. One
-/// thread.
+/// The snapshots of one transaction: that of the current statement, and those of suspended portals
+/// and of statements that are calling a function. Not thread-safe.
 public final class StatementViews {
 
-    /// A statement that waits for code within it.
+    /// The saved state of a statement that is calling a function or trigger.
     public record Outer(StatementSnapshot seen, boolean isKept) {}
 
     private final List<StatementSnapshot> kept = new ArrayList<>();
     private @Nullable StatementSnapshot seen;
 
-    /// Whether others than the present statement need its view.
+    /// Whether the current view must outlive the current statement.
     private boolean isKept;
 
-    /// Statements that wait for code within them.
+    /// The number of statements that are calling a function or trigger.
     private int entered;
 
     private boolean isExpired;
     private boolean isProvisional;
 
-    /// What the last statement with an unproven snapshot took for granted; null if there was none.
+    /// The assumption of the last statement with an unproven snapshot; null if there was none.
     LeaderSnapshots.@Nullable Leadership assumed;
 
-    /// When the oldest view was opened, by [System#nanoTime]; 0 without any. Volatile: others look.
+    /// When the oldest view was opened, by [System#nanoTime]; 0 if there is none. Volatile: written
+    /// by the session's thread and read by the watchdog.
     private volatile long sinceNanos;
 
-    /// Whether there is a snapshot that a transaction with one snapshot must keep.
+    /// Whether the snapshot that REPEATABLE READ and SERIALIZABLE keep has been taken.
     boolean hasBegun() {
         return (seen != null && !isProvisional) || isExpired;
     }
 
-    /// The next statement replaces the present view, whatever the isolation level.
+    /// Lets the next statement replace the current view, at any isolation level.
     void makeProvisional() {
         isProvisional = true;
     }
 
-    /// Any thread.
+    /// Returns the age of the oldest open view, or 0 if there is none. Any thread.
     public long ageNanos() {
         long since = sinceNanos;
         return since == 0 ? 0 : System.nanoTime() - since;
     }
 
-    /// Closes all. Whoever kept one must not come back to it.
+    /// Closes all views. Kept snapshots must not be resumed afterwards.
     ///
-    /// @param next for what the transaction still does; null if it can read no other state
+    /// @param next the view for the rest of the transaction; null if its isolation level allows no
+    ///   other
     void expire(@Nullable ReadView next) {
         int command = seen == null ? 0 : seen.command();
         close();
@@ -74,7 +76,7 @@ public final class StatementViews {
         return seen;
     }
 
-    /// Another command with the same view.
+    /// Advances to another command, with the same view.
     void show(int command) {
         seen = new StatementSnapshot(seen().view(), command);
     }
@@ -95,7 +97,8 @@ public final class StatementViews {
         }
     }
 
-    /// What the present statement sees, for other transactions too. Kept until this one ends.
+    /// Makes the current view available to other transactions, and keeps it until this transaction
+    /// ends.
     @SuppressWarnings("ReferenceEquality") // a view is what it is
     SharedView share() {
         keep();
@@ -125,12 +128,12 @@ public final class StatementViews {
         isKept = true;
     }
 
-    /// How many statements wait for code within them.
+    /// Returns the nesting depth of function and trigger calls.
     int depth() {
         return entered;
     }
 
-    /// Whether any but the present statement may go on later.
+    /// Whether a statement other than the current one may continue later.
     boolean hasOthers() {
         return entered > 0 || !kept.isEmpty();
     }

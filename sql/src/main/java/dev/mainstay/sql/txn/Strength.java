@@ -1,6 +1,6 @@
 package dev.mainstay.sql.txn;
 
-/// PostgreSQL's four row locks, and three modes that order a check of a unique key behind the open
+/// PostgreSQL's four row lock modes, and three more that make a uniqueness check wait for the open
 /// writers of the row that has the key.
 public enum Strength {
     /// Waits for REWRITE and REMOVAL, but not for a transaction that has only locked the row.
@@ -9,7 +9,7 @@ public enum Strength {
     SHARE(2),
     NO_KEY_UPDATE(3),
     UPDATE(4),
-    /// UPDATE, held by a transaction that deletes the row or changes a key of it.
+    /// UPDATE, held by a transaction that deletes the row or changes one of its keys.
     REMOVAL(5),
     /// NO_KEY_UPDATE, held by a transaction that updates the row.
     REWRITE(6);

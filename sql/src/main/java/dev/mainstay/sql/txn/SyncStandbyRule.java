@@ -2,12 +2,13 @@ package dev.mainstay.sql.txn;
 
 import java.util.function.ToIntFunction;
 
-/// On which members a commit must be, besides the majority that has it on disk.
+/// Which standbys must have a commit, in addition to the majority that has it on disk. Mirrors
+/// `synchronous_standby_names`.
 ///
-/// @param isAny whether any `count` of those named will do; else those of the lowest numbers that
-///   answer
-/// @param count 0 is a majority of all
-/// @param priorities of members by their names, from 1; 0 is not named
-/// @param isApplied whether queries there must show it; else it must be on their disks
+/// @param isAny ANY: any `count` of the named members suffice. Otherwise FIRST: the responding
+///   members with the lowest priority numbers
+/// @param count how many; 0 for a majority of all members
+/// @param priorities the priority of a member by its name, from 1; 0 if it is not named
+/// @param isApplied whether the standbys must have applied the commit, not just stored it
 public record SyncStandbyRule(
         boolean isAny, int count, ToIntFunction<String> priorities, boolean isApplied) {}

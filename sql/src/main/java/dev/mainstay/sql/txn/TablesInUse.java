@@ -8,27 +8,28 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// The table locks of one transaction, and how its snapshots follow them. One thread.
+/// The table locks of one transaction, and the checks that keep its snapshots consistent with them.
+/// Not thread-safe.
 ///
-/// A statement sees the catalog of its snapshot, which is older than its locks. So after it has
-/// locked a table it must make sure that the table is still the one that it has planned for. From
-/// then on the lock keeps out all DDL that matters to it.
+/// A statement sees the catalog of its snapshot, which is older than its locks. So after locking a
+/// table it must check that the table is still the one that it was planned for. From then on the
+/// lock keeps out all DDL that matters to the statement.
 public final class TablesInUse {
     private final Transaction transaction;
     private final ReplicatedStore replica;
     private final OwnedLocks locks;
     private final ReadSet reliance;
 
-    /// Tables that are locked and were found unchanged, with the set of modes.
+    /// The tables that are locked and were found unchanged, with a bit set of the lock modes.
     private final Map<Integer, Integer> checked = new HashMap<>();
 
-    /// The tables of statements that have not written all yet, and which statements.
+    /// For each statement that is still writing, the tables that it writes.
     private final Map<Object, Set<Integer>> running = new HashMap<>();
 
-    /// Whether a lock was granted after the present snapshot was taken.
+    /// Whether a lock was granted after the current snapshot was taken.
     private boolean isLockNewer;
 
-    /// The command that took the present snapshot.
+    /// The command that took the current snapshot.
     private int snapshotCommand = -1;
 
     private boolean locksReads;
@@ -56,7 +57,8 @@ public final class TablesInUse {
         return true;
     }
 
-    /// See [DescriptorRenewals]. The new revision is no change that this transaction fails for.
+    /// Has the leader renew a descriptor (see [DescriptorRenewals]), and keeps the new revision
+    /// from failing this transaction.
     private void renew(byte[] descriptor) {
         long before = ReadSet.revision(replica.record(descriptor));
         locks.renew(transaction.number.get(), descriptor);
@@ -64,13 +66,13 @@ public final class TablesInUse {
         reliance.renew(Key.wrap(descriptor), before, ReadSet.revision(replica.record(descriptor)));
     }
 
-    /// Whether reading takes table locks from now on. A standby's session takes none.
+    /// Sets whether reading takes table locks. A session on a standby takes none.
     public void setLocksReads(boolean locksReads) {
         this.locksReads = locksReads;
     }
 
-    /// Takes ACCESS SHARE on a table that a statement will read. False if DDL has changed the table
-    /// since the snapshot, which keeps the table as it was.
+    /// Takes ACCESS SHARE on a table that a statement will read. Returns false if DDL has changed
+    /// the table since a fixed snapshot, which still shows the old table.
     public boolean lockForReading(int relation, byte[] descriptor) {
         if (!locksReads || locks.holds(LockRequest.ofTable(relation, TableLockMode.ACCESS_SHARE))) {
             return true;
@@ -80,20 +82,20 @@ public final class TablesInUse {
         return transaction.isolation() == Isolation.READ_COMMITTED || isCurrent(descriptor);
     }
 
-    /// A scan begins. A SERIALIZABLE commit then relies on the table's descriptor too, since DDL
-    /// may give the rows other keys than those that it has read.
+    /// Prepares the scan of a table. Under SERIALIZABLE the table's descriptor joins the read set,
+    /// since DDL may move the rows to keys outside the ranges that were read.
     public void beginScan(int relation, byte[] descriptor) {
         if (locks.modes(LockRequest.ofTable(relation, 0).key()) == 0) {
             var _ = lockForReading(relation, descriptor);
         }
         if (transaction.isolation() == Isolation.SERIALIZABLE) {
-            // This read makes the commit rely on the key.
+            // Reading the key adds it to the read set.
             var _ = transaction.get(descriptor);
         }
     }
 
-    /// Locks a table whose newest rows a statement locks or writes. False if DDL has changed the
-    /// table since the snapshot.
+    /// Locks a table whose newest rows a statement will lock or write. Returns false if DDL has
+    /// changed the table since the snapshot.
     public boolean use(int relation, byte[] descriptor, int mode) {
         if ((checked.getOrDefault(relation, 0) & 1 << mode) != 0) {
             return true;
@@ -120,14 +122,14 @@ public final class TablesInUse {
         return transaction.hasWritten(key);
     }
 
-    /// A statement has just taken a snapshot.
+    /// Records that a statement has just taken a snapshot.
     void noteSnapshot() {
         isLockNewer = false;
         snapshotCommand = transaction.lastCommand();
     }
 
-    /// With READ COMMITTED, replaces the snapshot of the present statement if it may lack what the
-    /// earlier holders of its table locks have committed. False if the snapshot stays.
+    /// Under READ COMMITTED, replaces the current statement's snapshot if it may lack commits of
+    /// earlier holders of its table locks. Returns whether it did.
     public boolean renewView() {
         boolean isRenewed =
                 isLockNewer && transaction.isolation() == Isolation.READ_COMMITTED && isBehind();
@@ -138,30 +140,31 @@ public final class TablesInUse {
         return isRenewed;
     }
 
-    /// Whether this node has applied anything since the present snapshot.
+    /// Whether this node has applied anything since the current snapshot.
     private boolean isBehind() {
         return replica.lsn() > transaction.views().seen().view().position().lsn();
     }
 
-    /// The transaction has only looked at the catalog so far. Its next statement takes the snapshot
-    /// that REPEATABLE READ and SERIALIZABLE keep.
+    /// Lets the next statement take the snapshot that REPEATABLE READ and SERIALIZABLE keep. For a
+    /// transaction that has only read the catalog so far.
     public void deferSnapshot() {
         transaction.views().makeProvisional();
     }
 
-    /// Whether the present statement may begin again with a newer snapshot: with READ COMMITTED, or
-    /// if no earlier statement has used the snapshot.
+    /// Whether the current statement may restart with a newer snapshot: under READ COMMITTED, or if
+    /// no earlier statement has used the snapshot.
     public boolean isSnapshotReplaceable() {
         return transaction.isolation() == Isolation.READ_COMMITTED
                 || snapshotCommand == transaction.lastCommand();
     }
 
-    /// Some locks were given back.
+    /// Forgets which tables were checked, because some locks were released.
     void forgetChecks() {
         checked.clear();
     }
 
-    /// Until [#endWriting] the statement relies on the table as it is, also against its own code.
+    /// Records that a statement writes a table. Until [#endWriting], not even the statement's own
+    /// triggers and functions may alter the table.
     public void beginWriting(Object statement, int relation) {
         running.computeIfAbsent(statement, _ -> new HashSet<>()).add(relation);
     }

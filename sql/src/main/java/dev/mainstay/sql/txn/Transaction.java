@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// [#getNewest] and [#scanNewest] see everything.
 public final class Transaction {
 
-    /// Beyond it fresh rows are sent ahead.
+    /// When the buffer exceeds this size, rows of [PrivateRanges] are sent ahead.
     private static final long BUFFER_BYTES = 8 << 20;
 
-    /// What goes into one command together.
+    /// A larger buffer sends the rows of its private ranges ahead before it commits.
     private static final long COMMAND_BYTES = 1 << 20;
 
     private final ReplicatedStore replica;
@@ -48,7 +48,7 @@ public final class Transaction {
 
     private int command;
 
-    /// How large the buffer may grow until somebody looks again.
+    /// The buffer size at which it is next shrunk and checked against its limit.
     private long nextCheck;
 
     private Recency recency = Recency.STRICT;
@@ -92,18 +92,20 @@ public final class Transaction {
         return isReadOnly;
     }
 
-    /// The transaction's own number, as `pg_current_xact_id()` shows it; assigned at first use.
+    /// Returns the id that `pg_current_xact_id()` shows, and assigns it at first use.
     public long id() {
         return number.publish();
     }
 
-    /// Whether it has a number, or will have one because it has written.
+    /// Whether the transaction has an id, or will get one because it has written.
     public boolean isNumbered() {
         return number.known() != 0 || !buffer.isEmpty();
     }
 
-    /// @param isProven whether the view must be as new as [#setRecency] says; not needed by a
-    ///   statement that only writes, since its commit is checked
+    /// Begins a statement, and takes a snapshot if the isolation level calls for one.
+    ///
+    /// @param isProven whether the snapshot must be as fresh as [#setRecency] demands. A statement
+    ///   that only writes does not need that, since its commit is validated
     public void beginStatement(boolean isProven) {
         isCancelled = false;
         command++;
@@ -126,12 +128,13 @@ public final class Transaction {
         views.show(command);
     }
 
-    /// The number of the present statement's command.
+    /// Returns the command number of the current statement.
     public int seenCommand() {
         return views.seen().command();
     }
 
-    /// That of the newest one: higher once code within the statement has begun others.
+    /// Returns the newest command number. It exceeds [#seenCommand] once a function or trigger has
+    /// run statements of its own.
     public int lastCommand() {
         return command;
     }
@@ -154,20 +157,21 @@ public final class Transaction {
         return Row.of(record);
     }
 
-    /// As [#get], without this transaction's own writes, and not relied on: for the catalog, which
-    /// says itself what a transaction relies on.
+    /// Like [#get], but ignores own writes and adds nothing to the read set. For the catalog, which
+    /// declares its dependencies itself.
     public @Nullable Row getCommitted(byte[] key) {
         return Row.of(views.seen().view().record(key));
     }
 
-    /// As [#scan] forwards, without own writes, and not relied on.
+    /// Like an ascending [#scan], but ignores own writes and adds nothing to the read set.
     public KeyCursor scanCommitted(byte[] from, byte[] to) {
         var stored = views.seen().view().records(from, to, false);
         return new MergedCursor(stored, new WriteBuffer(), 0, from, to, false);
     }
 
-    /// The newest committed state of a key, or this transaction's write, whatever the view: for
-    /// uniqueness and foreign keys, and for a row whose lock has been waited for. Hold its lock.
+    /// Returns this transaction's latest write of a key, or else its newest committed version,
+    /// regardless of the snapshot. For unique and foreign key checks, and for a row whose lock was
+    /// waited for. The caller must hold the key's lock.
     public @Nullable Row getNewest(byte[] key) {
         var own = buffer.get(key);
         if (own != null) {
@@ -176,7 +180,7 @@ public final class Transaction {
         return Row.of(replica.record(key));
     }
 
-    /// Rows `from <= key < to`. With SERIALIZABLE the range is validated at commit.
+    /// Scans the rows with `from <= key < to`. Under SERIALIZABLE the range joins the read set.
     public KeyCursor scan(byte[] from, byte @Nullable [] to, boolean isDescending) {
         var now = views.seen();
         var ahead = fresh.view(from, now.command());
@@ -191,9 +195,9 @@ public final class Transaction {
         return merged(now.view(), now.command(), from, to, isDescending);
     }
 
-    /// As [#scan], of the newest committed state and all own writes.
+    /// Like [#scan], but over the newest committed state and all own writes.
     public KeyCursor scanNewest(byte[] from, byte @Nullable [] to) {
-        // The cursor keeps the state that it walks, which lacks what is sent ahead meanwhile.
+        // The cursor's view will lack rows that are sent ahead during the scan, so they are copied.
         var own = fresh.contains(from) ? buffer.copy(from, to) : buffer;
         try (var view = replica.open()) {
             var stored = view.records(from, to, false);
@@ -227,7 +231,8 @@ public final class Transaction {
     }
 
     private void shrink() {
-        // What was sent cannot be taken back alone, not even if the rest could not be sent.
+        // Rows that were sent ahead cannot be rolled back to a savepoint, even if sending fails
+        // halfway.
         int before = savepoints.makeVoid();
         if (fresh.sendAhead(command, number.get())) {
             buffer.forgetOrder();
@@ -238,21 +243,22 @@ public final class Transaction {
         nextCheck = buffer.bytes() + BUFFER_BYTES;
     }
 
-    /// Nobody else reads or writes keys `from <= key < to` before this transaction commits, as
-    /// those of a table that it has just created: they need no locks, and may be stored ahead in
-    /// any amount.
+    /// Declares that no other transaction reads or writes the keys `from <= key < to` before this
+    /// one commits, as with a table that it has just created. Such keys need no locks and have no
+    /// size limit; see [PrivateRanges].
     public void beginFresh(byte[] from, byte[] to) {
         fresh.add(from, to);
     }
 
-    /// Everything in the range, by one decision; for TRUNCATE and DROP. Only for ranges that nobody
-    /// else writes: hold the table's lock.
+    /// Marks a whole range for deletion in the background, for TRUNCATE and DROP. The caller must
+    /// hold the table's lock, so that no other transaction writes the range.
     public void deleteRange(byte[] from, byte[] to) {
         put(DeadRanges.key(DeadRanges.LEFT, from), to);
     }
 
-    /// Locks a key until the end of the transaction; false only with [Wait#NEVER]. With REPEATABLE
-    /// READ and above 40001 if the key changed since the view.
+    /// Locks a key until the transaction ends. Returns false only with [Wait#NEVER]. Under
+    /// REPEATABLE READ and SERIALIZABLE, fails with 40001 if the key has changed since the
+    /// snapshot.
     public boolean lock(byte[] key, Strength strength, Wait wait) {
         if (fresh.contains(key)) {
             return true;
@@ -271,7 +277,7 @@ public final class Transaction {
         return isTaken;
     }
 
-    /// DDL compares catalog objects itself.
+    /// Catalog keys are exempt, because DDL compares catalog objects itself.
     private void checkUnchanged(byte[] key, Strength strength) {
         if (isolation != Isolation.READ_COMMITTED
                 && key[0] != Keyspace.CATALOG
@@ -280,11 +286,11 @@ public final class Transaction {
         }
     }
 
-    /// Asks for the lock of a key that this transaction has not written, and goes on meanwhile, if
-    /// that saves time. Else false, and nothing was asked for.
+    /// Requests the lock of a key that this transaction has not written, without waiting for the
+    /// reply. Returns false and requests nothing if that would save no round trip.
     ///
-    /// @param clash for a key that is to be inserted: runs if somebody else was faster, before
-    ///   [#settleLocks] returns
+    /// @param clash for a key that is being inserted: runs before [#settleLocks] returns if another
+    ///   transaction has stored the key
     public boolean lockSoon(byte[] key, Strength strength, @Nullable Runnable clash) {
         return isolation == Isolation.READ_COMMITTED
                 && buffer.get(key) == null
@@ -292,12 +298,12 @@ public final class Transaction {
                 && claims.add(Key.wrap(key), strength, clash);
     }
 
-    /// Waits for all that [#lockSoon] asked for. To be called at the end of each statement.
+    /// Waits for all locks that [#lockSoon] requested. Must be called at the end of each statement.
     public void settleLocks() {
         claims.settle();
     }
 
-    /// Waits until nobody else holds a lock that forbids this one, but does not keep it.
+    /// Waits until a lock could be granted, but does not keep it.
     public void awaitLock(byte[] key, Strength strength) {
         locks.passThrough(Key.wrap(key), () -> lock(key, strength, Wait.BLOCK));
     }
@@ -307,15 +313,15 @@ public final class Transaction {
                 this, replica, locks, reliance, k -> fresh.contains(k) || buffer.get(k) != null);
     }
 
-    /// Gives back the lock of a key that is gone, unless this transaction has written it: others
-    /// may insert it.
+    /// Releases the lock of a key whose row is gone, so that others can insert the key. Does
+    /// nothing if this transaction has written the key.
     public void forgetLock(byte[] key) {
         if (buffer.get(key) == null && !fresh.contains(key)) {
             locks.reduce(Map.of(Key.wrap(key), 0));
         }
     }
 
-    /// How new views are from now on; [Recency#STRICT] until then.
+    /// Sets how fresh later snapshots must be. The default is [Recency#STRICT].
     public void setRecency(Recency recency) {
         this.recency = recency;
     }
@@ -324,37 +330,37 @@ public final class Transaction {
         return recency;
     }
 
-    /// From now on locks are waited for at most so long; 0 is for ever.
+    /// Sets `lock_timeout` for later waits; 0 for no limit.
     public void setLockTimeout(long millis) {
         locks.setTimeout(LockTable.nanos(millis));
     }
 
-    /// The lock that it waits for, or null. Any thread.
+    /// Returns the lock that the transaction waits for, or null. Any thread.
     public @Nullable LockStatus awaitedLock() {
         return locks.awaited();
     }
 
-    /// Locks a table in a mode of [TableLockMode]; false only with [Wait#NEVER].
+    /// Locks a table in a mode of [TableLockMode]. Returns false only with [Wait#NEVER].
     public boolean lockTable(int relation, byte[] descriptor, int mode, Wait wait) {
         return tables.lock(relation, descriptor, mode, wait);
     }
 
-    /// [TablesInUse#use] for a table whose rows are about to be written.
+    /// Takes ROW EXCLUSIVE on a table. Returns false if DDL has changed the table since the
+    /// snapshot.
     public boolean relyOnTable(int relation, byte[] descriptor) {
         return tables.use(relation, descriptor, TableLockMode.ROW_EXCLUSIVE);
     }
 
-    /// Whether it has written or deleted a key.
+    /// Whether the transaction has written or deleted a key.
     boolean hasWritten(byte[] key) {
         return buffer.get(key) != null;
     }
 
-    /// Where rows are whose keys have changed.
     public RowMoves moves() {
         return moves;
     }
 
-    /// Whether the present command wrote or deleted this key, or code within it.
+    /// Whether the current command, or a trigger or function within it, wrote or deleted this key.
     public boolean hasJustWritten(byte[] key) {
         var own = buffer.get(key);
         return own != null
@@ -362,7 +368,8 @@ public final class Transaction {
                 : fresh.hasJustSent(key, views.seen().command());
     }
 
-    /// Whether that code was the first, as far as the row is still in memory.
+    /// Whether a trigger or function wrote this key before its calling statement did. False for
+    /// rows that were already sent ahead.
     public boolean hasCodeWritten(byte[] key) {
         var own = buffer.get(key);
         return own != null && own.firstDepthSince(views.seen().command()) > views.depth();
@@ -384,9 +391,10 @@ public final class Transaction {
         return tables;
     }
 
-    /// A mark to which [#rollbackTo] takes writes, expectations and locks back. Marks nest.
+    /// Sets a savepoint, to which [#rollbackTo] restores the writes, the read set and the locks.
+    /// Savepoints nest.
     public int mark() {
-        // Locks that are on their way belong to what came before.
+        // Lock requests in flight belong to the work before the savepoint.
         claims.settle();
         return savepoints.mark();
     }
@@ -396,20 +404,20 @@ public final class Transaction {
         savepoints.unlockSince(mark);
     }
 
-    /// Gives back the locks that were taken since a mark. Only [#rollbackTo] may follow.
+    /// Releases the locks taken since a savepoint. Only [#rollbackTo] may follow.
     public void unlockSince(int mark) {
         claims.giveUp();
         savepoints.unlockSince(mark);
     }
 
-    /// As [#rollbackTo], but the locks stay, for a statement that begins again.
+    /// Like [#rollbackTo], but keeps the locks, for a statement that restarts.
     public void restartAt(int mark) {
         savepoints.check(mark);
         claims.giveUp();
         savepoints.rollbackTo(mark, isolation == Isolation.SERIALIZABLE);
     }
 
-    /// Ends whatever this transaction waits for, and its statement, with 57014.
+    /// Cancels the current statement, and any wait of it, with 57014. Any thread.
     public void cancel() {
         isCancelled = true;
         locks.cancel();
@@ -421,7 +429,7 @@ public final class Transaction {
         }
     }
 
-    /// Null if there is nothing to commit.
+    /// Runs the deferred checks and returns what to commit, or null if there is nothing.
     ReplicatedStore.@Nullable Effects effects() {
         if (!deferred.isEmpty()) {
             beginStatement(false);
@@ -441,7 +449,7 @@ public final class Transaction {
                 number.get(), reliance.rangesAt(), 0, writes, relied, reliance.ranges());
     }
 
-    /// Gives back everything that it holds.
+    /// Releases the locks and closes the snapshots.
     void end() {
         locks.release();
         fresh.close();

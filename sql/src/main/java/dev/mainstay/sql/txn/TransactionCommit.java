@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The commit of one transaction, under the protection of its locks. The session's thread.
+/// Commits one transaction under the protection of its locks, and retries if the leader changes
+/// meanwhile. Runs on the session's thread.
 final class TransactionCommit {
-    /// So many leaders may come and go during one commit.
+    /// The most terms in which one commit is tried.
     private static final int TERMS_MAX = 5;
 
     private final ReplicatedStore replica;
@@ -34,25 +35,25 @@ final class TransactionCommit {
         this.attempt = attempt;
     }
 
-    /// Ends the transaction, whatever comes of it.
+    /// Commits the transaction, and ends it even if the commit fails.
     ///
     /// @param log proposes the effects and waits for the verdict
     void run(
             Function<Effects, Answer>
-                    log) { // A statement that was cancelled within a savepoint must not fail the
-        // commit.
+                    log) {
+        // A statement that was cancelled within a savepoint must not fail the commit.
         transaction.locks.beginStatement();
         try {
             var effects = transaction.effects();
             if (effects != null || attempt != null) {
-                // The log shall know of a key also if its transaction found nothing to change.
+                // The log must record an idempotency key even if the transaction changed nothing.
                 propose(effects == null ? new Effects(0, List.of(), List.of()) : effects, log);
             } else {
                 transaction.locks.checkAtEnd();
                 transaction.session.checkKept();
             }
             if (effects == null || attempt != null) {
-                // The log does not know the transaction by its number.
+                // The log does not know the transaction by this id.
                 numbers.end(transaction.number.known(), TransactionStatus.COMMITTED);
             }
         } catch (SqlException e) {
@@ -90,8 +91,9 @@ final class TransactionCommit {
         }
     }
 
-    /// The log has refused the commit because another node leads. If the locks can be reclaimed it
-    /// may be proposed again, but the log remembers the refusal under the id.
+    /// Takes a new id after the log has refused the commit because another node leads; the log
+    /// remembers the refusal under the old id. Returns false if the commit cannot be proposed
+    /// again.
     private boolean takeNextId() {
         if (attempt == null) {
             long refused = transaction.number.known();
@@ -125,7 +127,8 @@ final class TransactionCommit {
                                 .formatted(attempt.key().replace("'", "''")));
     }
 
-    /// The commit may still be applied, so nobody else may have its locks yet.
+    /// Keeps the locks until the commit is annulled or known to be applied, since it may still take
+    /// effect.
     private void keepLocksUntilDecided() {
         var holder = transaction.locks.detach();
         if (holder == null) {

@@ -2,16 +2,16 @@ package dev.mainstay.sql.txn;
 
 import java.util.function.LongConsumer;
 
-/// The number of one transaction, which it gets when it first needs one. One thread.
+/// The id of one transaction, assigned when it is first needed. Not thread-safe.
 final class TransactionId {
     private final ReplicatedStore replica;
 
-    /// Hears of a number before it is used.
+    /// Is called with each new id before the id is used.
     private final LongConsumer begun;
 
     private long number;
 
-    /// Whether the client or the store may know the number.
+    /// Whether the client or the store may know the id.
     private boolean isPublished;
 
     TransactionId(ReplicatedStore replica, LongConsumer begun) {
@@ -27,18 +27,18 @@ final class TransactionId {
         return number;
     }
 
-    /// As [#get], for a number that others will ask about.
+    /// Like [#get], but the id can no longer change, because others may ask about it.
     long publish() {
         isPublished = true;
         return get();
     }
 
-    /// 0 if there is none.
+    /// Returns the id, or 0 if none is assigned.
     long known() {
         return number;
     }
 
-    /// Lets a second try of the commit take another number; false if the first one is published.
+    /// Drops the id so that a retried commit takes a new one. Returns false if the id is published.
     boolean discard() {
         number = isPublished ? number : 0;
         return !isPublished;

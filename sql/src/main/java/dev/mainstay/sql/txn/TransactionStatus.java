@@ -3,7 +3,7 @@ package dev.mainstay.sql.txn;
 import dev.mainstay.statemachine.command.Verdict;
 import org.jspecify.annotations.Nullable;
 
-/// What became of a transaction.
+/// The status of a transaction.
 public enum TransactionStatus {
     IN_PROGRESS("in progress"),
     COMMITTED("committed"),
@@ -15,12 +15,13 @@ public enum TransactionStatus {
         this.label = label;
     }
 
-    /// As `pg_xact_status()` says it.
+    /// Returns the text that `pg_xact_status()` shows.
     public String label() {
         return label;
     }
 
-    /// By what the log decided; null if it has not, or if that is forgotten.
+    /// Returns the status for the log's verdict, or null if the transaction is undecided or
+    /// forgotten.
     public static @Nullable TransactionStatus of(@Nullable Verdict verdict) {
         return switch (verdict) {
             case Verdict.Committed _, Verdict.Done _ -> COMMITTED;

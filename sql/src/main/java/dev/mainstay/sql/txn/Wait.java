@@ -1,9 +1,9 @@
 package dev.mainstay.sql.txn;
 
-/// How long a lock is waited for.
+/// Whether a lock request waits.
 public enum Wait {
-    /// Until `lock_timeout`; 40P01 for whoever closes a circle.
+    /// Waits until `lock_timeout`. The request that completes a deadlock fails with 40P01.
     BLOCK,
-    /// Not at all: the answer is false.
+    /// Returns false at once if the lock is not free.
     NEVER
 }

@@ -14,27 +14,29 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction has written and not yet committed: for each key its versions, newest first,
-/// each with the command that wrote it. Marks take it back to an earlier state. One thread.
+/// The uncommitted writes of a transaction. Each key has a chain of versions, newest first, and
+/// each version names the command that wrote it. Supports savepoints. Not thread-safe.
 final class WriteBuffer {
 
     private static final long OVERHEAD = 120;
 
-    /// Beyond it a transaction is refused: every member applies it at once, in memory.
+    /// A larger transaction is refused, because every member must apply it at once, in memory.
     private static final long BYTES_MAX = 64 << 20;
 
     private final TreeMap<byte[], Written> newest = new TreeMap<>(Arrays::compareUnsigned);
 
-    /// Keys in the order of their writes, for going back.
+    /// The keys in the order of their writes: the undo log for savepoints.
     private final List<byte[]> order = new ArrayList<>();
 
     private final GrowthCheck room = new GrowthCheck();
 
+    /// One version of a key.
+    ///
     /// @param value null for a deletion
-    /// @param depth how many statements waited for the code that wrote it
+    /// @param depth the nesting depth of function and trigger calls at the write
     record Written(byte @Nullable [] value, int command, int depth, @Nullable Written before) {
 
-        /// The version that commands after `command` − 1 see, or null if there is none yet.
+        /// Returns the newest version written before `command`, or null.
         @Nullable Written seenBy(int command) {
             Written seen = this;
             while (seen != null && seen.command >= command) {
@@ -43,7 +45,8 @@ final class WriteBuffer {
             return seen;
         }
 
-        /// The depth of the oldest version that `command` or a later one wrote; −1 for none.
+        /// Returns the depth of the oldest version that `command` or a later command wrote; −1 for
+        /// none.
         int firstDepthSince(int command) {
             int first = -1;
             for (var one = this; one != null && one.command >= command; one = one.before) {
@@ -68,7 +71,7 @@ final class WriteBuffer {
         return newest.isEmpty();
     }
 
-    /// About how much memory it takes.
+    /// Returns an estimate of the buffer's memory.
     long bytes() {
         return room.bytes();
     }
@@ -103,7 +106,7 @@ final class WriteBuffer {
         }
     }
 
-    /// The first key behind `key` (before it, when descending).
+    /// Returns the first entry after `key`, or before it when descending.
     Map.@Nullable Entry<byte[], Written> next(
             byte[] key, boolean isIncluded, boolean isDescending) {
         if (isDescending) {
@@ -116,21 +119,21 @@ final class WriteBuffer {
         return newest;
     }
 
-    /// What it has of a range now, for reading only.
+    /// Returns a read-only copy of a range.
     WriteBuffer copy(byte[] from, byte @Nullable [] to) {
         var copy = new WriteBuffer();
         copy.newest.putAll(to == null ? newest.tailMap(from) : newest.subMap(from, to));
         return copy;
     }
 
-    /// Takes a key out that has been stored ahead.
+    /// Removes a key that has been sent ahead.
     void remove(byte[] key) {
         for (var written = newest.remove(key); written != null; written = written.before) {
             room.remove(size(key, written));
         }
     }
 
-    /// Marks that were given are void from now on.
+    /// Drops the undo log, which invalidates all marks.
     void forgetOrder() {
         order.clear();
     }
@@ -139,9 +142,9 @@ final class WriteBuffer {
         return OVERHEAD + key.length + (written.value == null ? 0 : written.value.length);
     }
 
-    /// Everything as the log has it.
+    /// Returns the newest version of each key as a write for the log.
     List<Write> writes() {
-        // They are copied on their way to the log.
+        // The writes are copied on their way to the log.
         NodeHeap.OF_PROCESS.need(room.bytes(), 2);
         var writes = new ArrayList<Write>(all().size());
         for (var written : all().entrySet()) {

@@ -20,7 +20,7 @@ public final class WriterLocks {
     private final OwnedLocks locks;
     private final ReadSet reliance;
 
-    /// Whether the transaction has written a key, or the key lies in a range that it has made.
+    /// Whether the transaction has written a key, or the key lies in one of its [PrivateRanges].
     private final Predicate<byte[]> isOwn;
 
     WriterLocks(
@@ -62,7 +62,7 @@ public final class WriterLocks {
     }
 
     /// Waits for a transaction that writes the row which has a wanted unique key. Unlike
-    /// [Transaction#awaitLock], this is no conflict if the row is gone by then.
+    /// [Transaction#awaitLock], this does not fail if the row is gone by then.
     public void awaitOwnerOfKey(byte[] row, Strength strength) {
         if (!isOwn.test(row)) {
             transaction.checkCancelled();
@@ -71,9 +71,9 @@ public final class WriterLocks {
         }
     }
 
-    /// Returns a writer's error once the keys that it has inserted before are locked. On a follower
-    /// those locks may still be on their way, and an error about later data must not overtake the
-    /// wait for a key, or its duplicate key error.
+    /// Returns a writer's error once the keys that it inserted earlier are locked. On a follower
+    /// those lock requests may still be in flight, and an error about later data must not overtake
+    /// the wait for a key or its duplicate key error.
     public SqlException inOrder(SqlException error) {
         if (DATA_ERROR_CLASSES.contains(error.state().code().substring(0, 2))) {
             transaction.settleLocks();
@@ -98,7 +98,7 @@ public final class WriterLocks {
         }
     }
 
-    /// Gives up REWRITE and REMOVAL of a row, unless this transaction has written the row.
+    /// Releases REWRITE and REMOVAL of a row, unless this transaction has written the row.
     ///
     /// @param kept the lock that remains in their place
     public void unlockForWriting(byte[] key, @Nullable Strength kept) {

@@ -1,6 +1,21 @@
-/// One transaction over the store: what it sees, what it wrote and not yet committed, what it
-/// relied on, which locks it holds. The engine works against [Transaction] and [Database]; the
-/// node, and tests, implement them.
+/// Transactions over the replicated store. Start at [Transaction], then read [TransactionCommit]
+/// and [LeaderLocks].
+///
+/// - Entry points: [Database] begins and commits transactions; [ReplicatedStore] is what the server
+///   or a test provides underneath; [Feature] gates new formats.
+/// - Reading: [StatementViews], [StatementSnapshot], [MergedCursor], [KeyCursor], [Row],
+///   [Isolation], [Recency], [ReadProof], [LeaderSnapshots], [ExportedViews], [SharedView],
+///   [ReplayControl], [SnapshotTooOld].
+/// - Writing: [WriteBuffer], [ReadSet], [Savepoints], [DeferredChecks], [RowMoves],
+///   [PrivateRanges], [DeadRanges].
+/// - Locks of a transaction or session: [OwnedLocks], [PendingLocks], [WriterLocks], [TablesInUse],
+///   [SessionLocks], [Strength], [Wait].
+/// - Locks of the node: [LocalLockOwners], [LeaderLocks], [Annulment], [DescriptorRenewals]. The
+///   lock table itself is in `txn.lock`.
+/// - Committing: [TransactionCommit], [CommitCommands], [InternalCommits], [IdempotentAttempts],
+///   [SyncStandbyRule].
+/// - Asynchronous commit: [AsyncCommits], [AsyncCommitWindow], [SessionAsyncCommits].
+/// - Ids: [TransactionId], [LocalTransactionIds], [TransactionStatus].
 @NullMarked
 package dev.mainstay.sql.txn;
 

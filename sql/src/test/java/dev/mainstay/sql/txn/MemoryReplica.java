@@ -335,10 +335,6 @@ public final class MemoryReplica implements ReplicatedStore {
         return commitNow(effects);
     }
 
-    public boolean isStandby() {
-        return term == 0;
-    }
-
     /// This node, which does not lead.
     public MemoryReplica standby() {
         setStandby(true);
