@@ -11,7 +11,7 @@ import dev.mainstay.sql.service.MemberSettings;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// `ha.alter_node()`: an ALTER SYSTEM within the statement that calls it.
+/// Implements `ha.alter_node()` by running an ALTER SYSTEM inside the calling statement.
 final class AlterNode implements MemberSettings {
 
     private final SessionContext context;

@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement has changed that others rely on: roles, rights, settings. Never a password.
+/// A change of roles, privileges or settings, for the audit log. Never contains a password.
 ///
-/// @param detail whose, or what
+/// @param tag the command tag
+/// @param detail the affected roles or settings
 public record AuditedChange(String tag, String detail) {
 
-    /// Null for all other statements.
+    /// Returns the change that a statement makes, or null if the statement is not audited.
     static @Nullable AuditedChange of(Statement statement) {
         var tag = CommandTag.of(statement);
         var detail =

@@ -4,15 +4,15 @@ import dev.mainstay.sql.ast.DefElem;
 import dev.mainstay.sql.error.SqlException;
 import java.util.List;
 
-/// Finds places in the code of a function in the statement that makes it, or runs it.
+/// Maps error positions in a function body to positions in the CREATE FUNCTION or DO statement.
 final class BodyLocations {
 
     private BodyLocations() {}
 
-    /// An error whose place counts in a body, with the place in the client's text if the body is
-    /// written there.
+    /// Returns the error with its position in the client's text, if the position refers to the body
+    /// and the body can be found in that text.
     ///
-    /// @param options of the statement, of which one is the body
+    /// @param options the statement's options, which include the body
     static SqlException placed(SqlException error, List<DefElem> options, StatementSource source) {
         var body = error.fields().query();
         int position = error.fields().position();

@@ -4,11 +4,13 @@ import dev.mainstay.sql.type.Formats;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
 
-/// The values that a client sends for a statement's parameters.
+/// The parameter values of a Bind message.
 public interface BoundArguments {
 
     int count();
 
+    /// Decodes one value.
+    ///
     /// @param index from 0
     @Nullable Object read(int index, PgType type, Formats formats);
 }

@@ -6,14 +6,14 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.SnapshotTooOld;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the running statement shall end, and why. Asked for by any thread, obeyed by the
-/// session's. What is asked for while nothing runs is forgotten.
+/// Whether the running statement must be cancelled, and why. Any thread requests a cancellation,
+/// and the session's thread acts on it. A request is ignored while no statement runs.
 final class Cancellation {
 
     static final String BY_USER = "canceling statement due to user request";
     static final String BY_TIMEOUT = "canceling statement due to statement timeout";
 
-    /// Wakes the session's thread where it waits for others.
+    /// Wakes the session's thread from a lock wait.
     private final Runnable wake;
 
     private volatile boolean isRunning;
@@ -31,7 +31,7 @@ final class Cancellation {
         isRunning = true;
     }
 
-    /// How long ago the last statement began.
+    /// Returns the time since the last statement began.
     long ageNanos() {
         return System.nanoTime() - begunNanos;
     }
@@ -56,7 +56,7 @@ final class Cancellation {
         wake.run();
     }
 
-    /// Obeys a cancel request, and whatever else interrupts a statement.
+    /// Throws if the statement is cancelled or otherwise interrupted.
     void check() {
         checkReason();
         Interrupts.check();
@@ -69,7 +69,7 @@ final class Cancellation {
         }
     }
 
-    /// An error as the client shall see it: the store does not know who cancelled.
+    /// Puts the reason into a cancellation error, since the transaction layer does not know it.
     SqlException explain(SqlException error) {
         var why = reason;
         if (why == null || error.state() != SqlState.QUERY_CANCELED) {

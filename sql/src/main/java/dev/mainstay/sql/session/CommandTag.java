@@ -8,7 +8,7 @@ import dev.mainstay.sql.ast.SessionStmt;
 import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 
-/// What a statement is called in answers and errors, as `CREATE TABLE`.
+/// The name of a statement in CommandComplete and in error messages, such as `CREATE TABLE`.
 final class CommandTag {
 
     private CommandTag() {}

@@ -9,16 +9,16 @@ import dev.mainstay.sql.txn.SyncStandbyRule;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a commit wait for more than the majority, as `synchronous_commit` and
-/// `synchronous_standby_names` say. Others see the transaction meanwhile, and whoever ends the wait
-/// does not undo it.
+/// Applies `synchronous_commit` and `synchronous_standby_names`: makes a commit wait for standbys
+/// beyond the majority, like PostgreSQL's `syncrep.c`. The transaction is already visible during
+/// that wait, and cancelling the wait does not undo it.
 final class CommitWait {
 
     private static final long LOOK_NANOS = 50_000_000;
 
     private final SessionContext context;
 
-    /// The last names that were read.
+    /// The last value of `synchronous_standby_names`, and its parsed form.
     private String text = "";
 
     private StandbyNames names = StandbyNames.NONE;
@@ -27,20 +27,21 @@ final class CommitWait {
         this.context = context;
     }
 
-    /// What the transaction that ends now wants; null for nothing. Asked before its end, since it
-    /// may have settings of its own.
+    /// Returns the standbys that the current transaction must wait for, or null for none. Call it
+    /// before the transaction ends, because SET LOCAL may have changed the settings.
     @Nullable SyncStandbyRule wanted() {
         var level = context.state.durability();
-        // The majority is more than they ask for.
+        // The majority already exceeds these levels.
         if (level.equals("off") || level.equals("local")) {
             return null;
         }
         return copies(level.equals("remote_apply"));
     }
 
-    /// Who commits without waiting for the majority; null if the transaction that ends now does.
+    /// Returns the author for an asynchronous commit, or null if the current transaction must wait
+    /// for the majority.
     SessionAsyncCommits.@Nullable Author hasty() {
-        // Only what a majority has has a position.
+        // A commit has no LSN to report before a majority has it.
         return context.state.durability().equals("off")
                         && !context.settings.isOn("ha.report_commit_lsn")
                 ? new SessionAsyncCommits.Author(
@@ -67,7 +68,8 @@ final class CommitWait {
         return names;
     }
 
-    /// Who lowers the demands by ALTER SYSTEM ends waits that have become needless.
+    /// Waits for the standbys. The setting is read again during the wait, so relaxing it with ALTER
+    /// SYSTEM ends the wait.
     void await(SyncStandbyRule first) {
         long timeout = context.settings.number("ha.sync_wait_timeout");
         long begin = System.nanoTime();
@@ -90,7 +92,7 @@ final class CommitWait {
         }
     }
 
-    /// Looks for a moment.
+    /// Waits for one polling interval, and returns whether the standbys have the commit.
     private boolean isDone(SyncStandbyRule copies) {
         long end = System.nanoTime() + LOOK_NANOS;
         context.cancellation.checkReason();

@@ -9,14 +9,14 @@ import dev.mainstay.sql.txn.ReadProof;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A statement that can be run, perhaps often.
+/// A statement that is ready to run, possibly many times.
 ///
-/// @param types of the parameters as the client said them; 0 is not said
-/// @param prepared what is planned: the statement itself, or the query inside of EXPLAIN, DECLARE
-///   and their like; null for all others
-/// @param columns null if it gives no rows
-/// @param path schemas in which its names were searched
-/// @param variables of the function in whose code it stands, or null
+/// @param types the parameter types that the client specified; 0 for unspecified
+/// @param prepared the plan of the statement, or of the query inside EXPLAIN or DECLARE; null for
+///   other utility statements
+/// @param columns null if the statement returns no rows
+/// @param path the search path under which its names were resolved
+/// @param variables the variables of the enclosing function, or null
 record CompiledStatement(
         StatementSource source,
         List<Integer> types,
@@ -26,7 +26,7 @@ record CompiledStatement(
         List<Integer> path,
         @Nullable VariableResolver variables) {
 
-    /// A text without a statement.
+    /// The empty query.
     static final CompiledStatement EMPTY =
             new CompiledStatement(
                     new StatementSource("", new RawStmt(new Statement.UnsupportedStmt(""), 0, 0)),
@@ -46,7 +46,8 @@ record CompiledStatement(
         return source.text().isEmpty();
     }
 
-    /// EXPLAIN and DECLARE do not do with their query what its own proof counts on.
+    /// Returns when the snapshot must be proven fresh. EXPLAIN and DECLARE always prove it first,
+    /// since they do not simply run their query.
     ReadProof proof() {
         return prepared != null && source.statement() instanceof PreparableStmt
                 ? prepared.proof()

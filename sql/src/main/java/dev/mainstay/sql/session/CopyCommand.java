@@ -23,10 +23,10 @@ import dev.mainstay.sql.type.PgType;
 import java.util.ArrayList;
 import java.util.List;
 
-/// COPY between a table or query and the client.
+/// Executes COPY FROM STDIN and COPY TO STDOUT.
 final class CopyCommand {
 
-    /// Bytes that are worth a look whether the table is empty.
+    /// A load of more bytes than this tries [FreshTable].
     private static final int MUCH = 4 << 20;
 
     private final SessionContext context;
@@ -61,7 +61,8 @@ final class CopyCommand {
                 : copyOut(select(name, table, columns), options, compiled);
     }
 
-    /// The table that rows go into. It stays as it is while they come, so the right comes first.
+    /// Resolves and locks the target table. Privileges are checked first, because the lock blocks
+    /// DDL for as long as rows arrive.
     private Relation target(CopyStmt statement, RangeVar name) {
         while (true) {
             var table = context.engine().relation(name, context.work());
@@ -87,7 +88,7 @@ final class CopyCommand {
         return query;
     }
 
-    /// The columns that are copied: those named, or all that are not generated.
+    /// Returns the named columns, or all columns that are not generated.
     private static List<Relation.Column> columns(CopyStmt statement, Relation table) {
         var columns = new ArrayList<Relation.Column>();
         if (statement.attlist().isEmpty()) {
@@ -159,7 +160,7 @@ final class CopyCommand {
             numbers.add(column.number());
         }
         if (statement.whereClause() != null) {
-            // Its faults show before the client begins to send.
+            // Errors in the condition are reported before the client begins to send.
             context.engine().checkCondition(table, statement.whereClause(), context.work());
         }
         var source =
@@ -181,7 +182,7 @@ final class CopyCommand {
         }
     }
 
-    /// How a value is read: domains by what they are made of.
+    /// Describes how to parse a column. A domain is parsed as its base type.
     private CopyColumn described(String name, int oid, int typmod) {
         var type = type(oid);
         int modifier = typmod;
@@ -244,7 +245,7 @@ final class CopyCommand {
         return new SqlException(SqlState.WRONG_OBJECT_TYPE, message + " \"" + table.name() + "\"");
     }
 
-    /// `SELECT columns FROM ONLY table`.
+    /// Builds `SELECT columns FROM ONLY table`.
     private static SelectStmt select(RangeVar name, Relation table, List<Relation.Column> columns) {
         checkOrigin(table);
         var targets = new ArrayList<ResTarget>();

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// DECLARE, FETCH, MOVE and CLOSE.
+/// Executes DECLARE, FETCH, MOVE and CLOSE.
 final class CursorCommands {
 
     private static final short[] TEXT = {};
@@ -59,7 +59,7 @@ final class CursorCommands {
         return RunningStatement.done("DECLARE CURSOR");
     }
 
-    /// The cursor's own query, as a statement like any other.
+    /// Returns the cursor's query as a statement of its own.
     private static CompiledStatement query(
             DeclareCursorStmt statement, CompiledStatement compiled) {
         var prepared = compiled.prepared();
@@ -79,7 +79,8 @@ final class CursorCommands {
                 compiled.variables());
     }
 
-    /// PL/pgSQL may open a cursor for such a query, but a client may not declare one.
+    /// Whether the query has a data-modifying CTE. PL/pgSQL may open a cursor for such a query, but
+    /// a client may not declare one.
     private static boolean hasWritingCte(SelectStmt query) {
         var with = query.withClause();
         return with != null
@@ -145,7 +146,7 @@ final class CursorCommands {
                 : RunningStatement.of(columns, rows.iterator(), tag, portal.formats);
     }
 
-    /// The next rows of a portal, read while they are sent.
+    /// The rows of a FETCH FORWARD, read from the portal while they are sent.
     private static final class Forward implements Rows {
 
         private final SessionContext context;
@@ -174,7 +175,7 @@ final class CursorCommands {
         }
     }
 
-    /// One FETCH or MOVE: steps through a portal and collects what it stands on.
+    /// One FETCH or MOVE: moves through a portal, and collects the rows unless `rows` is null.
     private record Walk(Portal portal, @Nullable List<@Nullable Object[]> rows) {
 
         long go(FetchStmt statement) {
@@ -220,7 +221,7 @@ final class CursorCommands {
             return found;
         }
 
-        /// Gives the row again on which the cursor stands.
+        /// Fetches the current row again.
         private long stay() {
             if (portal.isAtStart() || portal.isAtEnd()) {
                 return 0;
@@ -254,7 +255,7 @@ final class CursorCommands {
             return count == 0 ? stay() : lastOf(-count);
         }
 
-        /// The row that is `count` steps back.
+        /// Fetches the row that lies `count` rows back.
         private long lastOf(long count) {
             for (long i = 1; i < count && portal.previous() != null; i++) {}
             return backward(1);

@@ -4,7 +4,8 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.session.SessionActivity.Times;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What the sessions of this node have done since it started, for `pg_stat_database`. Any thread.
+/// The counters of `pg_stat_database`, for this node's sessions since the node started.
+/// Thread-safe.
 final class DatabaseCounters {
 
     final long startedMicros = SessionClock.micros();
@@ -17,7 +18,7 @@ final class DatabaseCounters {
 
     final StatementTimes statements = new StatementTimes();
 
-    /// Of the sessions that are over. Guarded by itself.
+    /// The times of closed sessions. Guarded by itself.
     private final Times past = new Times();
 
     void failed(SqlException error) {
@@ -34,7 +35,7 @@ final class DatabaseCounters {
         }
     }
 
-    /// A sum to which the open sessions can be added.
+    /// Returns a copy of the closed sessions' times, to which the caller adds the open sessions.
     Times pastTimes() {
         var copy = new Times();
         synchronized (past) {

@@ -4,7 +4,7 @@ import dev.mainstay.sql.ast.ObjectStmt.DoStmt;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.routine.RoutineExecutor;
 
-/// DO: runs code as part of the present transaction.
+/// Executes DO, as part of the current transaction.
 final class DoCommand {
 
     private static final String LANGUAGE = "plpgsql";

@@ -19,68 +19,71 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a session asks of parser, analyzer, planner, executor and DDL. Any thread; all that belongs
-/// to one session comes as [Work]. Failures are `SqlException`s.
+/// The seam between a session and the parser, analyzer, planner, executor and DDL. `SqlEngine`
+/// implements it in the package above, so that this package need not depend on those stages.
+/// Thread-safe: all session state is passed in as [Work]. Failures are `SqlException`s.
 public interface Engine {
 
-    /// The surroundings of one statement. The transaction has begun it.
+    /// The session state that one statement runs in. The statement has already begun in
+    /// `transaction`.
     record Work(
             Transaction transaction, SessionCatalog catalog, Env env, SessionSettings settings) {}
 
     /// Creates the services of a new session.
     EngineServices services(Env env);
 
-    /// The statements of a text, none of an empty one.
+    /// Parses a text into its statements; an empty text has none.
     List<StatementSource> parse(String text, Consumer<Notice> listener);
 
-    /// A statement without its constants, and the number that all of this kind have.
+    /// A statement's text with the constants removed, and its `queryid`, for `pg_stat_statements`.
     record Kind(long id, String text) {}
 
     Kind kindOf(StatementSource source);
 
-    /// Resolves and plans a statement that gives or changes rows.
+    /// Analyzes and plans a statement that returns or changes rows.
     ///
-    /// @param types of its parameters as far as they are said; 0 is not said
+    /// @param types the parameter types that the client specified; 0 for unspecified
     default Prepared prepare(StatementSource source, List<Integer> types, Work work) {
         return prepare(source, types, null, work);
     }
 
-    /// @param variables of the function in whose code it stands, or null
+    /// @param variables the variables of the enclosing function, or null
     Prepared prepare(
             StatementSource source,
             List<Integer> types,
             @Nullable VariableResolver variables,
             Work work);
 
-    /// What expressions without a plan are computed in; the caller closes it.
+    /// Creates the context for evaluating expressions without a plan. The caller closes it.
     ///
-    /// @param values of `$1` and on
+    /// @param values the values of `$1`, `$2` and so on
     Execution execution(@Nullable Object[] values, Work work);
 
-    /// The oid of a type as it was written; 42704 if there is none.
+    /// Resolves a type name to its oid. Fails with 42704 if there is no such type.
     int type(TypeName name, Work work);
 
-    /// The relation that a name means; 42P01 if there is none.
+    /// Resolves a relation name. Fails with 42P01 if there is no such relation.
     Relation relation(RangeVar name, Work work);
 
-    /// The values of expressions without columns, converted to these types as by an assignment.
+    /// Evaluates expressions without column references, and applies assignment casts to the given
+    /// types.
     @Nullable Object[] evaluate(
             StatementSource source, List<Expression> expressions, List<Integer> types, Work work);
 
-    /// Takes the table locks that a statement needs. False if DDL has changed one of its tables
-    /// since the snapshot.
+    /// Takes the table locks that a statement needs. Returns false if DDL has changed one of its
+    /// tables since the snapshot.
     ///
-    /// @param mayReadOld whether such a change does not matter for a table that is only read
+    /// @param mayReadOld whether to ignore such a change of a table that is only read
     boolean claim(Prepared prepared, boolean mayReadOld, Work work);
 
-    /// Begins to run it. A statement without columns gives an empty row for each that it changed.
+    /// Starts a planned statement. A statement without result columns returns an empty row for each
+    /// row that it changed.
     Rows run(Prepared prepared, @Nullable Object[] arguments, Work work);
 
-    /// Writes rows into a table, as COPY does; answers how many.
+    /// Inserts rows into a table for COPY FROM, and returns their count.
     ///
-    /// @param columns numbers of the columns that the rows have, in their order; others get their
-    ///   defaults
-    /// @param where rows for which it does not hold are left out
+    /// @param columns the column numbers of the rows' values; other columns get their defaults
+    /// @param where skips the rows for which it is not true
     long load(
             Relation table,
             List<Integer> columns,
@@ -88,50 +91,52 @@ public interface Engine {
             @Nullable Expression where,
             Work work);
 
-    /// Throws what [#load] would about its condition, and does nothing else.
+    /// Analyzes the WHERE clause of a COPY FROM, only to raise its errors.
     void checkCondition(Relation table, Expression where, Work work);
 
-    /// Carries out a statement that changes the catalog, or looks after the database. Answers the
-    /// number of rows for those whose tag has one, else -1.
+    /// Executes a DDL or maintenance statement. Returns the row count if the command tag has one,
+    /// else -1.
     long define(StatementSource source, Work work);
 
-    /// Does what temporary tables do when their transaction commits. Called before, if there are
-    /// such tables.
+    /// Runs the ON COMMIT actions of temporary tables. Called before the commit, if there are such
+    /// tables.
     void finish(Work work);
 
-    /// The plan as text, a line a row, or one row in the other formats.
+    /// Executes EXPLAIN. Returns one string per line in text format, and a single string in the
+    /// other formats.
     List<String> explain(
             ExplainStmt statement, Prepared prepared, @Nullable Object[] arguments, Work work);
 
-    /// A planned statement. Immutable, for any session.
+    /// A planned statement. Immutable, and shared between sessions.
     interface Prepared {
 
-        /// Throws what was found out while it was planned, as a division by a constant zero.
+        /// Throws the error that planning found, if any, such as a division by a constant zero.
         void check();
 
-        /// One a parameter, all known.
+        /// Returns the resolved type of each parameter.
         List<Integer> parameterTypes();
 
-        /// What it gives; empty for INSERT and its like without RETURNING, and for a SELECT of
-        /// nothing: [#givesRows] tells them apart.
+        /// Returns the result columns. There are none for DML without RETURNING, and none for a
+        /// SELECT with an empty target list; [#givesRows] tells the two apart.
         List<ResultColumn> columns();
 
         boolean givesRows();
 
-        /// Whether it reads the relation and writes nothing, so that it runs as its rows are
-        /// fetched.
+        /// Whether the statement reads the relation and writes nothing, so that it runs only as its
+        /// rows are fetched.
         boolean isQueryOf(int relation);
 
-        /// Whether it neither writes nor locks, but for temporary tables.
+        /// Whether the statement neither writes nor locks rows, except in temporary tables.
         boolean isReadOnly();
 
-        /// When its snapshot must be shown to contain all that was acknowledged.
+        /// Returns when the statement's snapshot must be proven fresh.
         ReadProof proof();
 
-        /// Plans of another epoch are made again.
+        /// Returns the catalog epoch of the plan. In any other epoch the statement is planned
+        /// again.
         long catalogEpoch();
 
-        /// Whether the tables may have grown so much since that another plan is better.
+        /// Whether the tables may have grown so much since planning that another plan is better.
         default boolean isOutdated() {
             return false;
         }

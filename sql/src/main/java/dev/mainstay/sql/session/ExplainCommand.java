@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// EXPLAIN: a line a row as text, everything in one value in the other formats.
+/// Executes EXPLAIN. The text format returns one row per line, and the other formats a single row.
 final class ExplainCommand {
 
     private static final Set<String> OFF = Set.of("off", "false", "0");

@@ -12,8 +12,8 @@ import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.List;
 
-/// Makes an empty table as good as new, so that any amount of rows can go into it in one
-/// transaction: the store takes those of a new table piece by piece.
+/// Lets a large COPY load an empty table without the size limit of a transaction. It truncates the
+/// table, which gives it new storage whose rows can be sent ahead of the commit.
 final class FreshTable {
 
     private final SessionContext context;
@@ -22,7 +22,8 @@ final class FreshTable {
         this.context = context;
     }
 
-    /// The table to write to: the same one, where others use it or it has rows.
+    /// Returns the table to load: the truncated one, or the original if it has rows, is in use, or
+    /// cannot be truncated unnoticed.
     Relation of(RangeVar name, Relation table, SelectStmt rows) {
         boolean isFree =
                 context.state.isSuperuser()

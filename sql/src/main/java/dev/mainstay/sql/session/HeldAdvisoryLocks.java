@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 
-/// Counts the advisory locks of one session, as PostgreSQL does: a session lock as often as it was
-/// taken, a transaction lock until its transaction or savepoint ends. [SessionLocks] holds a lock
-/// for as long as either wants it.
+/// Counts the advisory locks of one session as PostgreSQL does: a session lock is held until it has
+/// been unlocked as often as it was taken, and a transaction lock until its transaction or
+/// savepoint ends. [SessionLocks] holds a lock for as long as either kind needs it.
 final class HeldAdvisoryLocks implements AdvisoryLocks {
     private final SessionContext context;
     private final SessionLocks locks;
     private final Map<Lock, Integer> ofSession = new HashMap<>();
 
-    /// In the order in which they were first taken.
+    /// The transaction locks, in the order in which they were first taken.
     private final SequencedSet<Lock> ofTransaction = new LinkedHashSet<>();
 
-    /// Whether `ofSession` has any. Volatile: see [#mustEndSession].
+    /// Whether `ofSession` is not empty. Volatile: other threads read it in [#mustEndSession].
     private volatile boolean hasSessionLocks;
 
     private record Lock(Name name, boolean isShared) {
@@ -87,7 +87,7 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
         release(all);
     }
 
-    /// Gives back those of these locks that nothing wants any more.
+    /// Releases the candidates that neither the session nor the transaction still holds.
     private void release(Collection<Lock> candidates) {
         hasSessionLocks = !ofSession.isEmpty();
         var kept = new HashMap<Name, Kept>();
@@ -105,12 +105,12 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
         return ofSession.containsKey(lock) || ofTransaction.contains(lock);
     }
 
-    /// For [#rollbackTo].
+    /// Returns a mark for [#rollbackTo].
     int mark() {
         return ofTransaction.size();
     }
 
-    /// Gives back the transaction locks that were taken since the mark.
+    /// Releases the transaction locks taken since the mark.
     void rollbackTo(int mark) {
         if (ofTransaction.size() > mark) {
             var later = new ArrayList<Lock>();
@@ -121,7 +121,7 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
         }
     }
 
-    /// To be called after the commit or rollback.
+    /// Releases all transaction locks. Call it after the commit or rollback.
     void endTransaction() {
         rollbackTo(0);
         if (ofSession.isEmpty()) {
@@ -129,8 +129,8 @@ final class HeldAdvisoryLocks implements AdvisoryLocks {
         }
     }
 
-    /// Whether the session believes that it holds a lock which somebody else may have had. Only the
-    /// end of the session tells that to a client, as in PostgreSQL. Any thread.
+    /// Whether the session believes that it holds a lock which another session may have had. As in
+    /// PostgreSQL, a client can learn of that only through the end of its session. Any thread.
     boolean mustEndSession() {
         return hasSessionLocks && locks.hasLost();
     }

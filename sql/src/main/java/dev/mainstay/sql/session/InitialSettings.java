@@ -10,8 +10,9 @@ import dev.mainstay.sql.setting.SessionSettings;
 import java.util.Comparator;
 import java.util.Map;
 
-/// The parameters with which a session begins: those of its database, of its role, of both, and
-/// what its client said at the start. The last one counts.
+/// Applies the stored settings of a new session: those of its database, of its role, and of the
+/// role in the database. Later ones override earlier ones, and the client's startup parameters
+/// override them all.
 final class InitialSettings {
 
     private InitialSettings() {}
@@ -32,7 +33,7 @@ final class InitialSettings {
         return (found.role() == 0 ? 0 : 2) + (found.database() == 0 ? 0 : 1);
     }
 
-    /// One that has become wrong does not keep anybody out.
+    /// A setting that has become invalid causes a warning and does not prevent the login.
     private static void give(
             SessionSettings settings, Map<String, String> values, SessionClient client) {
         values.forEach((name, value) -> {

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the work for a client's message so that it can be ended at any [Interrupts#check]: by a
-/// cancel request, by `statement_timeout`, or because the node needs its memory. The session's
-/// thread, but for the methods of [HeapUser.Owner].
+/// Runs the work for a client's message so that any [Interrupts#check] can abort it: for a cancel
+/// request, for `statement_timeout`, or because the node needs its memory. Used by the session's
+/// thread, except for the methods of [HeapUser.Owner].
 final class InterruptScope implements HeapUser.Owner {
 
     private static final int MEASURED_OBJECTS_MAX = 1_000_000;
@@ -26,7 +26,7 @@ final class InterruptScope implements HeapUser.Owner {
     private final HeapUser heap;
     private final Runnable handler = this::handleInterrupts;
 
-    /// What the running statement refers to only from its stack; see [#hold].
+    /// Objects that the running statement references only from its stack; see [#hold].
     private final List<Object> held = new ArrayList<>();
 
     InterruptScope(SessionContext context) {
@@ -34,8 +34,8 @@ final class InterruptScope implements HeapUser.Owner {
         this.heap = NodeHeap.OF_PROCESS.register(this);
     }
 
-    /// After a failure the work counts as running until [#end], since its transaction still holds
-    /// memory.
+    /// Runs the work. After a failure it counts as running until [#end], since its transaction
+    /// still holds memory.
     void run(Runnable work) {
         heap.begin();
         var outer = Interrupts.setHandler(handler);
@@ -54,7 +54,7 @@ final class InterruptScope implements HeapUser.Owner {
         heap.end();
     }
 
-    /// As [#run], for work that is one statement as far as cancel and timeout are concerned.
+    /// Like [#run], for work that counts as one statement for cancellation and timeout.
     void runTimed(Runnable work) {
         run(() ->
                 timed(() -> {
@@ -74,7 +74,7 @@ final class InterruptScope implements HeapUser.Owner {
         }
     }
 
-    /// From now on a cancel request counts, and `statement_timeout` runs.
+    /// Starts `statement_timeout`, and begins to accept cancel requests.
     @Nullable Future<?> startTimeout() {
         context.cancellation.begin();
         long millis = context.settings.limits().statementTimeoutMillis();
@@ -107,8 +107,8 @@ final class InterruptScope implements HeapUser.Owner {
         context.cancellation.checkReason();
     }
 
-    /// An error as the client shall see it: a wait that [#wake] ended says only that it was
-    /// cancelled.
+    /// Puts the real reason into a cancellation error, since a wait that [#wake] ended does not
+    /// know it.
     SqlException explain(SqlException error) {
         return heap.isStopped() && error.state() == SqlState.QUERY_CANCELED
                 ? HeapUser.stopped()

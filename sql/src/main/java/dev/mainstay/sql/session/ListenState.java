@@ -11,27 +11,27 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a session listens to, and what its transaction will tell others. Both take effect when it
-/// commits.
+/// A session's LISTEN channels and its transaction's pending notifications. LISTEN, UNLISTEN and
+/// NOTIFY all take effect at commit.
 final class ListenState implements NotificationChannels {
 
     private static final int CHANNEL_BYTES_MAX = 63;
     private static final int PAYLOAD_BYTES_MAX = 7_999;
 
-    /// They are one value in the log.
+    /// The limit for one transaction, whose notifications form a single value in the log.
     private static final long SENT_BYTES_MAX = 10 << 20;
 
     private final SessionContext context;
     private final Set<String> channels = new LinkedHashSet<>();
 
-    /// LISTEN, or with `isEnd` UNLISTEN; a null channel is all.
+    /// A pending LISTEN, or UNLISTEN if `isEnd`. A null channel means all channels.
     private record Change(@Nullable String channel, boolean isEnd) {}
 
     private final List<Change> changes = new ArrayList<>();
     private final LinkedHashSet<Notification> sent = new LinkedHashSet<>();
     private long sentBytes;
 
-    /// Whether it hears channels already that its transaction may still give up.
+    /// Whether the session is already subscribed to channels whose LISTEN has not committed yet.
     private boolean isEarly;
 
     ListenState(SessionContext context) {
@@ -65,7 +65,7 @@ final class ListenState implements NotificationChannels {
         sentBytes = total;
     }
 
-    /// For a savepoint: returns what takes back all that the transaction does here from now on.
+    /// Sets a savepoint. Returns an action that undoes all later LISTEN, UNLISTEN and NOTIFY.
     Runnable mark() {
         int changeCount = changes.size();
         int sentCount = sent.size();
@@ -100,9 +100,9 @@ final class ListenState implements NotificationChannels {
         changes.add(new Change(channel, true));
     }
 
-    /// The transaction is about to commit: what it sends is a part of it.
+    /// Adds the notifications to the transaction's writes, just before it commits.
     void write() {
-        // A session hears also what the transaction of its LISTEN sends.
+        // A session also receives what the transaction of its LISTEN sends.
         var soon = new LinkedHashSet<>(channels);
         for (var change : changes) {
             var channel = change.channel();
@@ -120,7 +120,8 @@ final class ListenState implements NotificationChannels {
         }
     }
 
-    /// It has committed. A session hears itself before it says that it is ready.
+    /// Applies the changes after the commit. The session receives its own notifications before
+    /// ReadyForQuery.
     void commit() {
         isEarly = false;
         if (!changes.isEmpty()) {

@@ -13,8 +13,8 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.HashSet;
 import java.util.Set;
 
-/// LOCK TABLE. It takes no snapshot, so the first query after it sees what the earlier holders of
-/// the lock have committed, at every isolation level.
+/// Executes LOCK TABLE. It takes no snapshot, so at every isolation level the first query after it
+/// sees what earlier holders of the lock have committed.
 final class LockCommand {
     private final SessionContext context;
 
@@ -36,7 +36,8 @@ final class LockCommand {
         return RunningStatement.done("LOCK TABLE");
     }
 
-    /// During the wait the name may have gone, or gone to another table.
+    /// Locks a relation by name. Resolves the name again after the wait, since it may have been
+    /// dropped or given to another relation.
     private Relation lockNamed(RangeVar name, LockStmt statement) {
         var relation = context.engine().relation(name, context.work());
         while (true) {
@@ -69,7 +70,8 @@ final class LockCommand {
         };
     }
 
-    /// The lock of a view covers the relations that it reads, with the rights of its owner.
+    /// Locks the relations that a view reads, with the privileges of the view's owner unless it is
+    /// `security_invoker`.
     private void lockBehind(Relation view, LockStmt statement, Set<Integer> seen) {
         if (view.kind() != RelationKind.VIEW || !seen.add(view.oid())) {
             return;
@@ -96,7 +98,7 @@ final class LockCommand {
                         : mode == TableLockMode.ROW_EXCLUSIVE ? "awdD" : "wdD";
         AccessControl.checkAny(context.view(), role, relation, privileges);
         if (context.block.isStandby()) {
-            // A standby's locks keep nobody out.
+            // A session on a standby takes no table locks.
             return;
         }
         var wait = statement.nowait() ? Wait.NEVER : Wait.BLOCK;

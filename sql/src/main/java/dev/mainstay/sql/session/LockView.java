@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_locks`: the locks of this node's sessions, and on the leader those of other nodes' sessions
-/// too. A session that waits for a row is shown as waiting for the transaction that has the row.
+/// Builds `pg_locks`: the locks of this node's sessions, and on the leader also those of other
+/// nodes' sessions. A session that waits for a row is shown as waiting for the transaction that
+/// holds the row.
 final class LockView {
     private static final long EPOCH_MILLIS = 946_684_800_000L;
 
@@ -35,8 +36,9 @@ final class LockView {
     private final List<Map<String, @Nullable Object>> rows = new ArrayList<>();
     private final int reader;
 
-    /// @param reader the process that looks: as in PostgreSQL, it sees itself look. 0 for one on
-    ///   another node, which asks every node for its own sessions
+    /// @param reader the process id of the querying session, whose lock on `pg_locks` is shown as
+    ///   in PostgreSQL; 0 for a query from another node, which asks each node for its own sessions
+    ///   only
     LockView(Sessions sessions, int reader) {
         this.sessions = sessions;
         this.reader = reader;

@@ -2,10 +2,10 @@ package dev.mainstay.sql.session;
 
 import org.jspecify.annotations.Nullable;
 
-/// Who opened a session, from where and to where.
+/// The user and the endpoints of a session's connection.
 ///
-/// @param role the number of the user's role; 0 for whichever has this name
-/// @param address null for one without a network, like `serverAddress`
+/// @param role the oid of the user's role; 0 to look it up by name
+/// @param address null for an in-process session, like `serverAddress`
 public record Login(
         String user,
         int role,
@@ -16,7 +16,7 @@ public record Login(
         @Nullable String serverAddress,
         int serverPort) {
 
-    /// Without a network.
+    /// Creates the login of an in-process session.
     public Login(String user, boolean isSuperuser, String database) {
         this(user, 0, isSuperuser, database, null, 0, null, 0);
     }

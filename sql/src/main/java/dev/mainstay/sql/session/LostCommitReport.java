@@ -6,8 +6,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Tells a session that transactions are lost which it had committed with `synchronous_commit =
-/// off`, before it gets its next answer.
+/// Tells a session, before its next result, that some of its asynchronous commits were lost.
 final class LostCommitReport {
 
     private final SessionContext context;
@@ -16,7 +15,8 @@ final class LostCommitReport {
         this.context = context;
     }
 
-    /// As `ha.on_lost_commit` says: a warning, an error instead of the answer, or the end.
+    /// Reports lost commits as `ha.on_lost_commit` says: by a warning, by an error instead of the
+    /// result, or by terminating the session.
     void give() {
         var lost = context.block.early().takeLost();
         if (lost.isEmpty()) {

@@ -3,14 +3,15 @@ package dev.mainstay.sql.session;
 import java.util.ArrayList;
 import java.util.List;
 
-/// How far the log has been at which time. One thread.
+/// Samples of the LSN over time, used to turn `ha.snapshot_space_limit` into an age. Not
+/// thread-safe.
 final class LsnTimeline {
 
     private static final int KEPT = 4_096;
 
     private record Sample(long nanos, long lsn) {}
 
-    /// Oldest first; of those with the same position the last.
+    /// Oldest first. Of consecutive samples with the same LSN only the last is kept.
     private final List<Sample> samples = new ArrayList<>();
 
     void add(long nanos, long lsn) {
@@ -19,15 +20,15 @@ final class LsnTimeline {
         }
         samples.add(new Sample(nanos, lsn));
         if (samples.size() > KEPT) {
-            // The older they get, the fewer they are.
+            // Thins out the older half.
             for (int i = KEPT / 2; i > 0; i -= 2) {
                 samples.remove(i);
             }
         }
     }
 
-    /// From which age on a state certainly has more than `bytes` behind it; [Long#MAX_VALUE] if
-    /// none is known to have.
+    /// Returns the age from which a snapshot is certainly more than `bytes` behind, or
+    /// [Long#MAX_VALUE] if no such age is known.
     long ageNanos(long bytes, long nowNanos) {
         for (var sample : samples.reversed()) {
             if (samples.getLast().lsn - sample.lsn > bytes) {

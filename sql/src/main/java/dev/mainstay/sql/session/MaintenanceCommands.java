@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// DISCARD, SET CONSTRAINTS, CHECKPOINT and LOAD.
+/// Executes DISCARD, SET CONSTRAINTS, CHECKPOINT and LOAD.
 final class MaintenanceCommands {
 
     /// The role `pg_checkpoint`.
@@ -42,7 +42,7 @@ final class MaintenanceCommands {
         return RunningStatement.done(CommandTag.of(statement));
     }
 
-    /// What becomes immediate is checked now.
+    /// Executes SET CONSTRAINTS. Constraints that become immediate are checked now.
     RunningStatement setConstraints(ConstraintsSetStmt statement) {
         if (!context.block.isOpen() && !context.isOneOfMany && !context.isInside()) {
             context.warn(
@@ -61,7 +61,7 @@ final class MaintenanceCommands {
         return RunningStatement.done("SET CONSTRAINTS");
     }
 
-    /// All constraints of this name in the first schema that has one.
+    /// Returns the oids of all constraints of this name in the first schema that has one.
     private List<Integer> deferrable(RangeVar name) {
         var catalog = context.work().env().catalog();
         var path = catalog.searchPath();
@@ -100,7 +100,7 @@ final class MaintenanceCommands {
                 SqlState.UNDEFINED_OBJECT, "constraint \"" + name.relname() + "\" does not exist");
     }
 
-    /// What is stored is whole after each commit.
+    /// CHECKPOINT only checks the privilege, since every commit is already durable.
     RunningStatement checkpoint() {
         if (!context.state.isMemberOf(CHECKPOINT)) {
             throw new SqlException(
@@ -110,7 +110,7 @@ final class MaintenanceCommands {
         return RunningStatement.done("CHECKPOINT");
     }
 
-    /// There are no libraries: PL/pgSQL is built in.
+    /// LOAD loads nothing: there are no libraries, and PL/pgSQL is built in.
     RunningStatement load(String library) {
         if (!context.state.isSuperuser()) {
             throw new SqlException(

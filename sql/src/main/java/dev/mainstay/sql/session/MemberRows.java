@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of a system view as one member tells them to another. Members may run different builds:
-/// values are named, and kinds that are not known end the reading.
+/// The encoding in which one member sends rows of a system view to another. Members may run
+/// different builds, so each value carries its column name. An unknown type tag fails the decoding.
 final class MemberRows {
 
     private MemberRows() {}

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A session's prepared statements: those of the protocol and those of PREPARE share their names.
-/// The empty name is the unnamed statement's.
+/// A session's prepared statements. The protocol's Parse and SQL's PREPARE share one namespace. The
+/// unnamed statement has the empty name.
 final class NamedStatements {
 
-    /// One of them; it is compiled again when the catalog changes.
+    /// One prepared statement. It is compiled again when the catalog changes.
     static final class Named {
 
         final long preparedMicros = SessionClock.micros();

@@ -1,6 +1,6 @@
 package dev.mainstay.sql.session;
 
-/// What NOTIFY sent.
+/// One message of NOTIFY.
 ///
-/// @param processId of the session that sent it
+/// @param processId the process id of the sending session
 public record Notification(int processId, String channel, String payload) {}

@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Brings notifications to the listeners of all nodes, in the order of the commits. A transaction
-/// writes its own under [CatalogKeys#MESSAGES], and every node finds them among the committed
-/// changes. Any thread.
+/// Delivers notifications to the listeners on all nodes, in commit order. A transaction writes its
+/// notifications under [CatalogKeys#MESSAGES], and every node finds them in its feed of committed
+/// changes. Thread-safe.
 final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
 
     private static final long BATCH_BYTES = 1 << 20;
@@ -25,10 +25,10 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
     private final NotificationHub hub = new NotificationHub();
     private final ReentrantLock monitor = new ReentrantLock();
 
-    /// Whether somebody is about to [#deliver].
+    /// Whether a thread has been started to call [#deliver].
     private final AtomicBoolean isDue = new AtomicBoolean();
 
-    /// Null while nobody listens. Guarded by `monitor`, and volatile for the apply thread.
+    /// Null while no session listens. Guarded by `monitor`, and volatile for the apply thread.
     private volatile @Nullable FeedCursor cursor;
 
     NotificationBroadcast(Feed feed) {
@@ -36,7 +36,7 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
         feed.subscribe(this);
     }
 
-    /// From now on the session hears what is sent to these channels.
+    /// Sets the channels that a session listens to from now on.
     void listen(NotificationQueue inbox, Set<String> channels) {
         monitor.lock();
         try {
@@ -68,7 +68,7 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
         }
     }
 
-    /// Returns when the listeners here have everything that this node has applied.
+    /// Queues all notifications that this node has applied for its listeners.
     void deliver() {
         isDue.set(false);
         monitor.lock();
@@ -83,7 +83,7 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
                 next.forEach(this::deliver);
             }
         } catch (CompactedException e) {
-            // The node was behind for longer than changes are kept, and got a whole state.
+            // The node fell behind by more than the feed retains, and has installed a checkpoint.
             stop();
             cursor = feed.open(feed.newest() + 1);
         } finally {
@@ -100,7 +100,8 @@ final class NotificationBroadcast implements Feed.Listener, AutoCloseable {
         }
     }
 
-    /// One after the other: the process, the lengths of channel and payload, and both.
+    /// Encodes each notification as the process id, the lengths of channel and payload, and then
+    /// both texts.
     static byte[] encode(Collection<Notification> notifications) {
         var texts = new ArrayList<byte[]>();
         int size = 0;

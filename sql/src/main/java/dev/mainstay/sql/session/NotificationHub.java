@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Brings notifications to those of a node's sessions that listen. Any thread.
+/// Distributes notifications to the listening sessions of one node. Thread-safe.
 final class NotificationHub {
 
-    /// Beyond this, the listeners that are furthest behind are terminated.
+    /// When more bytes than this are queued, the listeners that are furthest behind are terminated.
     private static final long WAITING_BYTES_MAX = 96 << 20;
 
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -45,7 +45,8 @@ final class NotificationHub {
         }
     }
 
-    /// @param encoded what one transaction has sent
+    /// Queues one transaction's notifications for the sessions that listen to any of their
+    /// channels.
     void publish(byte[] encoded) {
         var channels = new HashSet<String>();
         for (var unread = ByteBuffer.wrap(encoded); unread.hasRemaining(); ) {
@@ -75,7 +76,8 @@ final class NotificationHub {
         }
     }
 
-    /// The notifications of one transaction. They count as waiting while any inbox has them.
+    /// The notifications of one transaction. Their bytes count as queued while any queue holds
+    /// them.
     final class Batch {
 
         private static final int DELIVERY_BYTES = 128;

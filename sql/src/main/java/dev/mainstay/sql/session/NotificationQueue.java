@@ -6,11 +6,12 @@ import java.util.Queue;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Notifications on their way to one session. Filled by any thread, emptied by whoever writes to
-/// the client. They stay encoded until then, so all listeners share one copy. Guarded by `this`.
+/// The notifications that wait to be sent to one session's client. Any thread adds them, and the
+/// thread that writes to the client removes them. They stay encoded until then, so that all
+/// listeners share one copy. Guarded by `this`.
 public final class NotificationQueue {
 
-    /// What one transaction has sent, and the channels that the session listened to then.
+    /// One transaction's notifications, and the channels that the session listened to at that time.
     private record Delivery(NotificationHub.Batch batch, ByteBuffer unread, Set<String> channels) {}
 
     private final Queue<Delivery> waiting = new ArrayDeque<>();
@@ -30,7 +31,7 @@ public final class NotificationQueue {
             bytes += batch.bytes();
             waiting.add(new Delivery(batch, batch.open(), channels));
         }
-        // Whoever empties the inbox goes on until nothing is left.
+        // One wake-up is enough, since the consumer drains the whole queue.
         if (wasEmpty) {
             client.notifyLater();
         }
@@ -40,7 +41,7 @@ public final class NotificationQueue {
         return bytes;
     }
 
-    /// The next notification, or null.
+    /// Removes and returns the next notification, or null.
     public synchronized @Nullable Notification poll() {
         for (var first = waiting.peek(); first != null; first = waiting.peek()) {
             while (first.unread.hasRemaining()) {
@@ -66,7 +67,7 @@ public final class NotificationQueue {
         batch.release();
     }
 
-    /// Ends the session: its client must not go on believing that it has heard everything.
+    /// Terminates the session, so that its client does not believe that it has received everything.
     void overflow() {
         synchronized (this) {
             isOverflowed = true;

@@ -8,24 +8,24 @@ import dev.mainstay.sql.txn.StatementSnapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A statement with its arguments, ready to run or half read: what Bind and DECLARE make.
+/// A statement with its arguments, ready to run or partly read. Bind and DECLARE create portals.
 ///
-/// It stands before its first row, on one, or behind the last. It goes back only over rows that it
-/// has kept.
+/// A portal is positioned before its first row, on a row, or after its last row. It can move
+/// backward only over rows that it has stored.
 final class Portal {
 
-    /// How it was declared.
+    /// The options of DECLARE.
     ///
-    /// @param isScroll null where neither SCROLL nor NO SCROLL was said
+    /// @param isScroll null if neither SCROLL nor NO SCROLL was given
     record Options(boolean isBinary, boolean isHold, @Nullable Boolean isScroll) {
 
         static final Options NONE = new Options(false, false, false);
     }
 
-    /// A cursor that was not told to scroll does so as long as it is this short.
+    /// A cursor declared without SCROLL or NO SCROLL can scroll until it has read this many rows.
     private static final int KEPT_MAX = 10_000;
 
-    /// On the heap; the others go to a file.
+    /// Stored rows beyond this size spill to a file.
     private static final long KEPT_BYTES = 1 << 20;
 
     final String name;
@@ -35,13 +35,13 @@ final class Portal {
     final Options options;
     final long createdMicros = SessionClock.micros();
 
-    /// Its place in the order in which portals were made.
+    /// The portal's sequence number within its session.
     final long number;
 
-    /// The statement of the transaction whose view it was made for; see [SessionContext#statement].
+    /// The statement whose snapshot the portal last used; see [SessionContext#statement].
     long statement;
 
-    /// What it goes on seeing when other statements come between.
+    /// The snapshot to resume with after other statements have run.
     @Nullable StatementSnapshot snapshot;
 
     private @Nullable RunningStatement running;
@@ -51,16 +51,17 @@ final class Portal {
     private boolean isFailed;
     private boolean isExpired;
 
-    /// Whether its statement is at work: if that ends the transaction, the portal stays.
+    /// Whether the portal is executing. If its statement ends the transaction, the portal is not
+    /// closed.
     boolean isBusy;
 
-    /// What it has taken and given, and whether `pg_stat_statements` has heard of that.
+    /// The time and rows so far, and whether they were added to `pg_stat_statements`.
     long spentNanos;
 
     long sentRows;
     boolean isCounted;
 
-    /// The row that it stands on, from 1; 0 before the first.
+    /// The current row, from 1; 0 before the first.
     private int position;
 
     Portal(
@@ -79,7 +80,7 @@ final class Portal {
         this.kept = Boolean.FALSE.equals(options.isScroll) ? null : new RowBuffer(KEPT_BYTES);
     }
 
-    /// Null until it is run for the first time.
+    /// Returns the running statement, or null before the first execution.
     @Nullable RunningStatement running() {
         return running;
     }
@@ -88,7 +89,7 @@ final class Portal {
         running = started;
     }
 
-    /// The columns as they are known now; null if it gives no rows.
+    /// Returns the result columns, or null if the statement returns no rows.
     @Nullable List<ResultColumn> columns() {
         return running == null ? compiled.columns() : running.columns();
     }
@@ -109,7 +110,7 @@ final class Portal {
         return position == 0;
     }
 
-    /// Steps forward; null behind the last row.
+    /// Moves forward and returns the row, or null after the last row.
     @Nullable Object @Nullable [] next() {
         if (isAtEnd) {
             return null;
@@ -138,7 +139,7 @@ final class Portal {
         return row;
     }
 
-    /// The state that it reads is taken away. What it has read and kept stays.
+    /// Gives up the portal's snapshot because it is too old. Stored rows stay readable.
     void expire() {
         snapshot = null;
         if (running != null && !isHeld && !isExpired) {
@@ -151,7 +152,7 @@ final class Portal {
         return isExpired;
     }
 
-    /// Whether it has more to read from the state of its statement.
+    /// Whether the portal is suspended and still needs its snapshot.
     boolean isReading() {
         return snapshot != null && !isHeld && !isAtEnd;
     }
@@ -162,7 +163,7 @@ final class Portal {
         }
     }
 
-    /// 55000 for one that is over, or that an error has stopped.
+    /// Throws 55000 if the portal has failed, or has already run a statement without rows.
     void checkUsable() {
         if (isFailed || (running != null && running.columns() == null)) {
             throw new SqlException(
@@ -180,7 +181,7 @@ final class Portal {
         }
     }
 
-    /// Steps back; null before the first row.
+    /// Moves backward and returns the row, or null before the first row.
     @Nullable Object @Nullable [] previous() {
         var stored = kept;
         if (stored == null) {
@@ -194,7 +195,7 @@ final class Portal {
         return position == 0 ? null : stored.row(position - 1);
     }
 
-    /// Back to before the first row.
+    /// Moves to before the first row.
     void rewind() {
         if (position == 0 && !isAtEnd) {
             return;
@@ -212,7 +213,7 @@ final class Portal {
                 .withHint("Declare it with SCROLL option to enable backward scan.");
     }
 
-    /// Reads all that is left, so that it outlives its transaction.
+    /// Reads and stores all remaining rows, so that a cursor WITH HOLD outlives its transaction.
     void hold() {
         if (isHeld || running == null) {
             return;

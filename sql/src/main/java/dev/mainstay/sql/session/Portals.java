@@ -12,16 +12,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A session's portals and cursors by name: they are the same thing.
+/// A session's portals by name. A cursor is a portal.
 final class Portals {
 
     private final Map<String, Portal> byName = new LinkedHashMap<>();
     private long made;
 
-    /// The portals that an error has closed. Their names stay until the failed block ends.
+    /// The names of the portals that an error has closed. They are kept until the failed block
+    /// ends.
     private final Set<String> failed = new HashSet<>();
 
-    /// How many were ever made.
+    /// Returns the number of portals created so far.
     long made() {
         return made;
     }
@@ -30,7 +31,7 @@ final class Portals {
         return made++;
     }
 
-    /// Puts it under its name; only the unnamed one replaces another.
+    /// Adds a portal. Only the unnamed portal may replace an existing one.
     void add(Portal portal) {
         var before = byName.get(portal.name);
         if (before != null) {
@@ -47,7 +48,9 @@ final class Portals {
         return byName.get(name);
     }
 
-    /// @param kind what the error calls it: portal or cursor
+    /// Returns a portal, or fails with 34000.
+    ///
+    /// @param kind the word for the error message: portal or cursor
     Portal get(String name, String kind) {
         var found = byName.get(name);
         if (found == null) {
@@ -69,7 +72,7 @@ final class Portals {
         removeIf(_ -> true);
     }
 
-    /// The transaction commits: only cursors WITH HOLD stay, with all their rows.
+    /// Closes the portals at commit. Cursors WITH HOLD store their rows and stay.
     void commit() {
         failed.clear();
         if (!byName.isEmpty()) {
@@ -82,7 +85,7 @@ final class Portals {
         }
     }
 
-    /// The transaction is undone: only cursors of earlier ones stay.
+    /// Closes the portals at rollback. Only held cursors of earlier transactions stay.
     void rollback() {
         failed.clear();
         if (!byName.isEmpty()) {
@@ -90,15 +93,15 @@ final class Portals {
         }
     }
 
-    /// As [#rollback], for a block that has failed and waits for its end.
+    /// Like [#rollback], for a failed block that has not ended yet.
     void fail() {
         var names = Set.copyOf(byName.keySet());
         rollback();
         failed.addAll(names);
     }
 
-    /// Whether a query that has begun and is not closed uses the relation. The unnamed portal
-    /// counts only while it is suspended, since the client's next statement replaces it.
+    /// Whether an open query uses the relation. The unnamed portal counts only while it is
+    /// suspended, since the client's next statement replaces it.
     boolean isAnyReading(int relation) {
         for (var portal : byName.values()) {
             var plan = portal.compiled.prepared();
@@ -121,8 +124,8 @@ final class Portals {
         return failed.contains(name) && !byName.containsKey(name);
     }
 
-    /// See [Portal#expire]. False if one that was made after `untilMicros` still reads: then those
-    /// are left alone.
+    /// Expires the portals' snapshots; see [Portal#expire]. If a portal created after `untilMicros`
+    /// is still reading, expires only the older portals and returns false.
     boolean expire(long untilMicros) {
         var all = byName.values();
         boolean isOver =
@@ -133,7 +136,7 @@ final class Portals {
         return isOver;
     }
 
-    /// A savepoint is returned to: those made since then end.
+    /// Closes the portals created since a savepoint.
     void rollbackTo(long number) {
         removeIf(portal -> portal.number >= number);
     }
@@ -147,7 +150,7 @@ final class Portals {
                 try {
                     portal.close();
                 } catch (RuntimeException e) {
-                    // The others hold files and views too.
+                    // The other portals must still release their files and views.
                     failure = e;
                 }
             }

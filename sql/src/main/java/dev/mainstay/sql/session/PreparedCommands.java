@@ -11,7 +11,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 
-/// PREPARE, EXECUTE and DEALLOCATE.
+/// Executes PREPARE, EXECUTE and DEALLOCATE.
 final class PreparedCommands {
 
     private final SessionContext context;

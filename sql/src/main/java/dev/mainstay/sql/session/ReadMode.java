@@ -5,12 +5,12 @@ import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Recency;
 import java.util.Locale;
 
-/// How new a session's snapshots must be, by `ha.read_mode` and its related settings.
+/// Derives a session's [Recency] from `ha.read_mode` and its related settings, and caches it.
 final class ReadMode {
     private final SessionSettings settings;
     private Recency recency = Recency.STRICT;
 
-    /// The changes of settings that `recency` knows, and the role for which it was made.
+    /// The settings' change count and the standby state from which `recency` was derived.
     private int changes = -1;
 
     private boolean wasLocal;
@@ -19,7 +19,7 @@ final class ReadMode {
         this.settings = settings;
     }
 
-    /// @param isLocal whether the transaction began as a standby's
+    /// @param isLocal whether the session was a standby when the transaction began
     Recency recency(boolean isLocal) {
         if (changes != settings.changes() || wasLocal != isLocal) {
             changes = settings.changes();

@@ -2,10 +2,10 @@ package dev.mainstay.sql.session;
 
 import dev.mainstay.sql.type.PgType;
 
-/// A column of an answer, as clients are told of it.
+/// A result column, as RowDescription describes it.
 ///
-/// @param type never a domain: those show as what they are made of
-/// @param table,attribute where a plain column comes from, or 0
+/// @param type never a domain; a domain is reported as its base type
+/// @param table,attribute the origin of a plain column reference, or 0
 public record ResultColumn(String name, PgType type, int typmod, int table, int attribute) {
 
     public ResultColumn(String name, PgType type) {

@@ -11,11 +11,11 @@ import dev.mainstay.sql.routine.RoutineExecutor.Surroundings;
 import java.util.HashMap;
 import org.jspecify.annotations.Nullable;
 
-/// What is different in a session while a function runs: its settings, whose privileges count, and
-/// what its statements see.
+/// Switches the session's state for the duration of a function call: its settings, the current
+/// user, and the snapshot that its statements see.
 final class RoutineSessionState implements Surroundings {
 
-    /// Deeper ones would need more stack than a thread has.
+    /// Deeper nesting would overflow the thread's stack.
     private static final int DEEPEST = 200;
 
     private final SessionContext context;

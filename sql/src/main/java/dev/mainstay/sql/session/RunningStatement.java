@@ -5,11 +5,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A statement that is being run: its rows, pulled one by one, and then its tag.
+/// A started statement: its rows, which are pulled one by one, and its command tag.
 ///
-/// @param columns null if the client sees no rows: then they only count
-/// @param tag as `SELECT`, to which the number of rows is added if `isCounted`
-/// @param formats in which a cursor gives its rows; see [SessionClient#row]
+/// @param columns null if the client receives no rows; the rows are then only counted
+/// @param tag such as `SELECT`; the row count is appended if `isCounted`
+/// @param formats the result formats of a cursor; see [SessionClient#columns]
 record RunningStatement(
         @Nullable List<ResultColumn> columns,
         Rows rows,
@@ -21,7 +21,7 @@ record RunningStatement(
 
     static final Rows NO_ROWS = Listed.NONE;
 
-    /// One that is done already.
+    /// Returns a statement that has already finished.
     static RunningStatement done(String tag) {
         return new RunningStatement(null, Listed.NONE, tag, false, TEXT);
     }
@@ -34,7 +34,7 @@ record RunningStatement(
         return new RunningStatement(columns, new Listed(rows), tag, false, formats);
     }
 
-    /// As [#of], with the number of rows in the tag.
+    /// Like [#of], with the row count in the tag.
     static RunningStatement counted(
             List<ResultColumn> columns, Iterator<@Nullable Object[]> rows, String tag) {
         return new RunningStatement(columns, new Listed(rows), tag, true, TEXT);
@@ -44,7 +44,7 @@ record RunningStatement(
         return isCounted ? tag + ' ' + rows : tag;
     }
 
-    /// Rows that are there already.
+    /// Rows that are already computed.
     private record Listed(Iterator<@Nullable Object[]> rows) implements Rows {
 
         static final Rows NONE = new Listed(List.<@Nullable Object[]>of().iterator());

@@ -1,12 +1,12 @@
 package dev.mainstay.sql.session;
 
-/// A savepoint of a [TransactionBlock]: what ROLLBACK TO goes back to.
+/// A savepoint of a [TransactionBlock]: the state that ROLLBACK TO restores.
 ///
-/// @param mark of the store's transaction
+/// @param mark the mark in the `Transaction`
 /// @param advisory the mark of the advisory locks
-/// @param portals how many portals had been made
-/// @param modes that come back with it
-/// @param undo takes back the LISTEN, UNLISTEN and NOTIFY that came after it
+/// @param portals the number of portals created before it
+/// @param modes the transaction modes at that time
+/// @param undo undoes later LISTEN, UNLISTEN and NOTIFY
 record Savepoint(
         String name,
         int mark,

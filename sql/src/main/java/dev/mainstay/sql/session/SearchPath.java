@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The schemas of `search_path` that exist and that the user may use, with the temporary one and
-/// `pg_catalog` first where they are not named.
+/// Resolves `search_path` to the schemas that exist and that the user may use. The temporary schema
+/// and `pg_catalog` come first unless the setting names them.
 final class SearchPath {
 
     private final SessionContext context;
 
-    /// The last answer holds as long as neither the catalog nor a setting changes.
+    /// The cached result is valid while the catalog, the settings and the current role are
+    /// unchanged.
     private @Nullable CatalogSnapshot from;
 
     private @Nullable CatalogSnapshot applied;

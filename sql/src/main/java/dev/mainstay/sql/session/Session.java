@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One SQL session, as a client speaks to it: the simple and the extended query cycle of
-/// PostgreSQL's protocol. Failures are `SqlException`s; tell [#fail] of each before anything else
-/// is asked.
+/// One SQL session, with a method for each message of PostgreSQL's simple and extended query
+/// protocols, like `postgres.c`. Failures are `SqlException`s, and the caller must pass each to
+/// [#fail] before it calls anything else.
 ///
-/// One thread, but for [#cancel] and [#terminate].
+/// Used by one thread, except for [#cancel] and [#terminate].
 public final class Session implements AutoCloseable {
 
     static final @Nullable Object[] NO_ARGUMENTS = {};
@@ -48,9 +48,9 @@ public final class Session implements AutoCloseable {
         return context.settings;
     }
 
-    /// Gives it the parameters with which it begins.
+    /// Checks that the role may connect, and applies the session's initial settings.
     ///
-    /// @param said by its client
+    /// @param said the parameters of the client's startup message
     public void begin(CatalogView catalog, Role role, Map<String, String> said) {
         checkAdmitted(catalog, role);
         InitialSettings.give(context.settings, catalog, role, client);
@@ -67,7 +67,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /// The limit of a role counts the sessions of this node.
+    /// A role's connection limit counts only the sessions of this node.
     private void checkAdmitted(CatalogView catalog, Role role) {
         if (role.isSuperuser()) {
             return;
@@ -91,7 +91,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /// How values are written as text now.
+    /// Returns the current settings for converting values to and from text.
     public Formats formats() {
         return context.env.formats();
     }
@@ -100,12 +100,13 @@ public final class Session implements AutoCloseable {
         return context.inbox;
     }
 
-    /// The letter of ReadyForQuery: I, T or E.
+    /// Returns the transaction status for ReadyForQuery: I, T or E.
     public char state() {
         return context.block.state().letter();
     }
 
-    /// A simple Query: all statements of a text, as one transaction unless they say otherwise.
+    /// Handles a simple Query. Its statements form one transaction unless they contain transaction
+    /// control.
     public void query(String text) {
         try {
             context.supervision.run(() -> run(text));
@@ -129,7 +130,9 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /// @param types oids of the parameters, 0 or left out where they are not said
+    /// Handles Parse.
+    ///
+    /// @param types the oids of the parameter types; 0 or missing where unspecified
     public void parse(String name, String text, List<Integer> types) {
         try {
             context.supervision.runTimed(() -> prepare(name, text, types));
@@ -161,7 +164,9 @@ public final class Session implements AutoCloseable {
         context.statements.add(name, compiler.compile(source, types), false);
     }
 
-    /// @param formats of the result's columns; see [SessionClient#row]
+    /// Handles Bind.
+    ///
+    /// @param formats the formats of the result columns; see [SessionClient#columns]
     public void bind(String portal, String statement, BoundArguments arguments, short[] formats) {
         activity.run(null);
         var named = context.statements.get(statement);
@@ -183,7 +188,9 @@ public final class Session implements AutoCloseable {
         return new StatementDescription(List.of(), portal.columns(), portal.formats);
     }
 
-    /// @param max how many rows, 0 for all
+    /// Handles Execute.
+    ///
+    /// @param max the most rows to send; 0 for all
     public void execute(String name, long max) {
         if (context.portals.hasFailed(name)) {
             checkNotFailed(context, null);
@@ -206,13 +213,13 @@ public final class Session implements AutoCloseable {
         context.portals.remove(name);
     }
 
-    /// Ends an implicit transaction, of a simple Query as of an extended sequence.
+    /// Commits the implicit transaction, at Sync or at the end of a simple Query.
     public void sync() {
         context.supervision.run(portals::sync);
     }
 
-    /// Something went wrong: the transaction is undone or waits for its end. Answers the error as
-    /// the client shall see it.
+    /// Handles an error: rolls back an implicit transaction, or marks the block as failed. Returns
+    /// the error to send to the client.
     public SqlException fail(SqlException error) {
         var explained = context.confirm(context.supervision.explain(error));
         context.node.counters().failed(explained);
@@ -234,19 +241,20 @@ public final class Session implements AutoCloseable {
         return explained;
     }
 
-    /// The error with which the node has ended this session for want of memory, or null.
+    /// Returns the error with which the node has terminated this session for lack of memory, or
+    /// null.
     public @Nullable SqlException eviction() {
         return context.supervision.eviction();
     }
 
-    /// The client is waited for.
+    /// Marks the session as waiting for its client.
     public void idle() {
         context.isOneOfMany = false;
         activity.idle();
         NodeHeap.OF_PROCESS.done();
     }
 
-    /// How long an idle client may be waited for, in milliseconds; 0 is for ever.
+    /// Returns the idle timeout that applies now, in milliseconds; 0 for no limit.
     public long patienceMillis() {
         var limits = context.settings.limits();
         return context.block.state() == TransactionBlock.State.IDLE
@@ -254,25 +262,25 @@ public final class Session implements AutoCloseable {
                 : limits.idleInTransactionMillis();
     }
 
-    /// Ends the running statement; nothing if there is none. Any thread.
+    /// Cancels the running statement, if there is one. Any thread.
     public void cancel() {
         context.cancellation.ask(Cancellation.BY_USER);
     }
 
-    /// Ends the session as soon as it can. Any thread.
+    /// Terminates the session as soon as possible. Any thread.
     public void terminate() {
         context.cancellation.ask(Cancellation.BY_USER);
         client.terminate();
     }
 
-    /// Obeys `ha.on_demote`. One thread other than the session's.
+    /// Applies `ha.on_demote` after a change of leader. Called by one background thread.
     void followRole(boolean leads) {
         if (context.role.follow(leads) && context.login.address() != null) {
             terminate();
         }
     }
 
-    /// See [SessionWatchdog].
+    /// Runs the checks of [SessionWatchdog].
     void oversee(CatalogView catalog) {
         var oversight = new SessionWatchdog(context);
         if (oversight.mustEnd(catalog)) {
@@ -282,7 +290,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /// Ends the session if it has lost an advisory lock. Any thread.
+    /// Terminates the session if it has lost an advisory lock. Any thread.
     void checkLocks() {
         if (context.locks.mustEndSession()) {
             terminate();
@@ -332,7 +340,8 @@ public final class Session implements AutoCloseable {
         return !(statement instanceof CopyStmt);
     }
 
-    /// What cannot be dropped now stays until somebody drops it: it hurts nobody.
+    /// Drops the session's temporary objects. If that fails they stay, harmlessly, until they are
+    /// dropped later.
     private void dropTemporary() {
         boolean isFirst = !context.node.isSwept();
         if (context.catalog.temporaryNamespace() == 0 && !isFirst) {
@@ -353,7 +362,7 @@ public final class Session implements AutoCloseable {
 
     @Override
     public void close() {
-        // Whatever one of them comes to, the others give back what is theirs.
+        // Every step runs even if an earlier one fails. They run from last to first.
         try (AutoCloseable _ = () -> context.node.forget(context.processId);
                 AutoCloseable _ = context.supervision::close;
                 AutoCloseable _ = () -> context.node.counters().closed(activity);

@@ -4,11 +4,11 @@ import dev.mainstay.sql.service.Backends.Activity;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// What the session is doing, for `pg_stat_activity`. Written by the session's thread, read by any:
-/// what it shows may be a moment old.
+/// A session's row of `pg_stat_activity`. The session's thread writes it and any thread reads it,
+/// so it may be slightly stale.
 final class SessionActivity {
 
-    /// PostgreSQL's `track_activity_query_size`, without the zero at its end.
+    /// PostgreSQL's `track_activity_query_size`, without the terminating zero.
     private static final int SHOWN = 1023;
 
     private final SessionContext context;
@@ -18,7 +18,7 @@ final class SessionActivity {
     private volatile long queryMicros;
     private volatile long stateMicros = startMicros;
 
-    /// How long it has run statements, and waited in a transaction for its client.
+    /// The total time spent running statements, and idle in a transaction.
     private final AtomicLong activeMicros = new AtomicLong();
 
     private final AtomicLong idleInTransactionMicros = new AtomicLong();
@@ -27,7 +27,7 @@ final class SessionActivity {
         this.context = context;
     }
 
-    /// A message arrived; `text` is null where the statement is known already.
+    /// Records that a message has arrived. A null `text` keeps the current query text.
     void run(@Nullable String text) {
         long now = SessionClock.micros();
         context.env.beginMessage(now);
@@ -53,7 +53,7 @@ final class SessionActivity {
         }
     }
 
-    /// Adds how it has spent its time until now.
+    /// Adds this session's times to a sum.
     void addTo(Times times) {
         times.session += SessionClock.micros() - startMicros;
         times.active += activeMicros.get();

@@ -6,49 +6,51 @@ import dev.mainstay.sql.error.Notice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a session's answers go. Called on the session's thread.
+/// Receives a session's results, one method for each backend message. Called on the session's
+/// thread unless a method says otherwise.
 public interface SessionClient {
 
-    /// What the rows that follow consist of.
+    /// Sends RowDescription.
     ///
-    /// @param formats 0 is text, 1 binary: one a column, one for all, or none for text
+    /// @param formats 0 for text, 1 for binary: one per column, one for all columns, or none for
+    ///   text
     void columns(List<ResultColumn> columns, short[] formats);
 
     void row(List<ResultColumn> columns, short[] formats, @Nullable Object[] values);
 
-    /// A statement is done; `tag` as `INSERT 0 1`.
+    /// Sends CommandComplete, with a tag such as `INSERT 0 1`.
     void complete(String tag);
 
-    /// The statement that is done has changed what others rely on: for whoever keeps a journal.
+    /// Reports a completed change for the audit log.
     default void note(AuditedChange change) {}
 
-    /// The text had no statement.
+    /// Sends EmptyQueryResponse.
     void completeEmpty();
 
-    /// A portal has more rows than were asked for.
+    /// Sends PortalSuspended.
     void suspend();
 
     void tell(Notice notice);
 
-    /// The session shall end: a wait for the client must end too. Called by any thread.
+    /// Terminates the connection, and ends any wait for the client. Called by any thread.
     void terminate();
 
-    /// There are notifications for an idle session. Called by any thread, must not block.
+    /// Signals that notifications are queued for the session. Called by any thread; must not block.
     void notifyLater();
 
-    /// Does something to the session if that waits for its client, and keeps it waiting meanwhile;
-    /// else nothing is done. Called by any other thread.
+    /// Runs `work` if the session is waiting for its client, and keeps it waiting meanwhile.
+    /// Otherwise does nothing. Called by other threads.
     default void ifIdle(Runnable work) {}
 
-    /// A place in what was sent until now, to which [#rewind] may go back.
+    /// Returns the current position in the output, for [#rewind].
     long position();
 
-    /// Takes back everything behind a position; false if some of it has left.
+    /// Discards the output after a position. Returns false if part of it has already been sent.
     boolean rewind(long position);
 
-    /// COPY FROM STDIN begins: the client sends.
+    /// Begins COPY FROM STDIN.
     CopySource copyIn(boolean isBinary, int columns);
 
-    /// COPY TO STDOUT begins: the client receives.
+    /// Begins COPY TO STDOUT.
     CopySink copyOut(boolean isBinary, int columns);
 }

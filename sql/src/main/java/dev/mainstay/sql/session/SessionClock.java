@@ -2,14 +2,14 @@ package dev.mainstay.sql.session;
 
 import java.time.Instant;
 
-/// The time as SQL counts it.
+/// The wall clock, in PostgreSQL's timestamp representation.
 final class SessionClock {
 
     private static final long EPOCH_SECONDS = 946_684_800;
 
     private SessionClock() {}
 
-    /// Microseconds since 2000-01-01 UTC.
+    /// Returns the microseconds since 2000-01-01 UTC.
     static long micros() {
         var now = Instant.now();
         return (now.getEpochSecond() - EPOCH_SECONDS) * 1_000_000 + now.getNano() / 1_000;

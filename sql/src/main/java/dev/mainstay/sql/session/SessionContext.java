@@ -18,7 +18,8 @@ import dev.mainstay.sql.txn.Transaction;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What belongs to one session, for those who carry out its statements.
+/// All state of one session, shared by the classes that execute its statements. Also coordinates
+/// what spans several parts: beginning a statement, calling a function, commit and rollback.
 final class SessionContext {
 
     /// The classes of errors that say nothing about the data or the catalog.
@@ -28,7 +29,7 @@ final class SessionContext {
     final int processId;
     final Login login;
 
-    /// The role that has signed on, whatever it is called by now.
+    /// The oid of the role that logged in, which stays valid if the role is renamed.
     final int loginRole;
 
     final SessionClient client;
@@ -53,15 +54,15 @@ final class SessionContext {
     private final CommitWait commitWait = new CommitWait(this);
     final LostCommitReport lost = new LostCommitReport(this);
 
-    /// Whether the present statement shares its transaction with others, though there is no block.
+    /// Whether the current statement shares an implicit transaction with other statements.
     boolean isOneOfMany;
 
     private long statement;
 
-    /// Whether a function runs, within a statement.
+    /// Whether a function, procedure or DO block is running within a statement.
     private boolean isInside;
 
-    /// Whether the function must not see more than the statement that called it.
+    /// Whether a non-volatile function is running, which must use its caller's snapshot.
     private boolean isViewFixed;
 
     private int endings;
@@ -69,13 +70,13 @@ final class SessionContext {
 
     final CallStack calls = new CallStack();
 
-    /// Whether a view of the present statement, or of one around it, was proven to be new.
+    /// Whether a snapshot of the current statement, or of a calling statement, was proven fresh.
     private boolean isProvenSince;
 
     /// The number of the statement whose snapshot only its commit will prove; -1 for none.
     private long unproven = -1;
 
-    /// How many portals had been made when the last transaction ended.
+    /// The number of portals created before the current transaction.
     private long madeBefore;
 
     SessionContext(Sessions node, int processId, Login login, int loginRole, SessionClient client) {
@@ -114,7 +115,7 @@ final class SessionContext {
         this.dispatcher = new StatementDispatcher(this, compiler);
     }
 
-    /// Ends what the session's thread waits for; called by others.
+    /// Ends the lock wait of the session's thread. Called by other threads.
     void wake() {
         var transaction = block.begun();
         if (transaction != null) {
@@ -127,9 +128,9 @@ final class SessionContext {
         return node.engine();
     }
 
-    /// Begins a statement of the transaction: it sees what was committed until now.
+    /// Begins a statement in the transaction, with a new snapshot if the isolation level allows it.
     ///
-    /// @param isProven whether that must be everything that anybody was told of
+    /// @param isProven whether the snapshot must be as fresh as the session's read mode demands
     void beginStatement(boolean isProven) {
         beginStatement(isProven ? ReadProof.FIRST : ReadProof.NONE);
     }
@@ -142,15 +143,15 @@ final class SessionContext {
         if (block.awaitOwn(needed == ReadProof.FIRST, cancellation::check)) {
             lost.give();
         }
-        // Code may see nothing older than the statement that called it, and that is enough.
+        // A function's snapshot need only be as new as that of its calling statement.
         var proof = !isInside ? needed : isProvenSince ? ReadProof.NONE : ReadProof.FIRST;
         env.begin(block.beginStatement(proof));
         isProvenSince = isInside || proof == ReadProof.FIRST;
         unproven = proof == ReadProof.AT_COMMIT ? statement : -1;
     }
 
-    /// The error that the client shall see: a statement that ran with an unproven snapshot must not
-    /// fail because the snapshot was stale.
+    /// Returns the error to send to the client. If the statement ran with an unproven snapshot,
+    /// first makes sure that a stale snapshot did not cause the error.
     SqlException confirm(SqlException error) {
         var transaction = block.begun();
         boolean isUnproven = unproven == statement;
@@ -178,8 +179,8 @@ final class SessionContext {
         return isRenewed;
     }
 
-    /// DDL has changed a table since the snapshot: 40001 unless the statement can begin again with
-    /// a newer one.
+    /// Throws 40001 unless the statement can restart with a newer snapshot. Called when DDL has
+    /// changed one of its tables.
     void checkCanReplan() {
         if (block.isSnapshotFixed() || isViewFixed) {
             throw new SqlException(
@@ -188,7 +189,7 @@ final class SessionContext {
         }
     }
 
-    /// What [#leave] goes back to.
+    /// The state of a calling statement, which [#leave] restores.
     record Outer(
             Transaction transaction,
             StatementViews.Outer view,
@@ -197,9 +198,9 @@ final class SessionContext {
             boolean isInside,
             boolean isViewFixed) {}
 
-    /// A function begins in the midst of a statement, which will go on with what it sees.
+    /// Saves the current statement's state before a function runs.
     ///
-    /// @param isFixed whether the function sees the same, and changes nothing
+    /// @param isFixed whether the function uses the caller's snapshot and writes nothing
     Outer enter(boolean isFixed) {
         var present = transaction();
         var outer =
@@ -207,7 +208,7 @@ final class SessionContext {
                         present, present.views().enter(), view(), statement, isInside, isViewFixed);
         isInside = true;
         if (isFixed && block.awaitOwn(true, cancellation::check)) {
-            // A caller that reads something itself has waited before.
+            // Only a caller that reads nothing itself gets here; any other has already waited.
             env.begin(block.beginStatement(ReadProof.NONE));
         }
         isViewFixed = isFixed;
@@ -222,7 +223,7 @@ final class SessionContext {
         env.show(outer.catalog);
     }
 
-    /// COMMIT or ROLLBACK in code: a new transaction goes on with it.
+    /// Executes COMMIT or ROLLBACK inside a procedure or DO block, and starts a new transaction.
     void endInside(boolean isCommit) {
         endings++;
         if (isCommit) {
@@ -234,12 +235,13 @@ final class SessionContext {
         beginStatement(true);
     }
 
-    /// How many transactions have ended in the midst of statements, which can't be repeated then.
+    /// Returns how many transactions were ended inside statements. Such a statement cannot be
+    /// retried.
     int endings() {
         return endings;
     }
 
-    /// Whether a function runs, which may not end the transaction; a procedure may.
+    /// Whether a function is running. Unlike a procedure, a function may not end the transaction.
     boolean isInFunction() {
         return functions > 0;
     }
@@ -248,7 +250,7 @@ final class SessionContext {
         functions += change;
     }
 
-    /// Whether code runs within the present statement.
+    /// Whether a function, procedure or DO block is running within the current statement.
     boolean isInside() {
         return isInside;
     }
@@ -257,7 +259,7 @@ final class SessionContext {
         return isViewFixed;
     }
 
-    /// Goes back to what a portal sees, if other statements came between.
+    /// Restores a portal's snapshot if other statements have run since it was suspended.
     void resume(Portal portal) {
         // Volatile functions take new snapshots, and time has passed since the last proof.
         isProvenSince &= isInside;
@@ -267,9 +269,11 @@ final class SessionContext {
         }
     }
 
-    /// Gives up the states that the transaction reads, while the client is waited for.
+    /// Gives up the transaction's snapshots because they are too old. Called while the session is
+    /// idle.
     ///
-    /// @param untilMicros while a portal that was made later still reads, only the others end
+    /// @param untilMicros while a portal created after this time is still reading, only older
+    ///   portals expire
     void expire(long untilMicros) {
         statement++;
         if (portals.expire(untilMicros)) {
@@ -277,7 +281,7 @@ final class SessionContext {
         }
     }
 
-    /// Other statements may come before the portal goes on.
+    /// Saves a portal's snapshot, because other statements may run before the portal continues.
     void suspend(Portal portal) {
         if (!portal.isHeld() && !portal.isAtEnd() && !portal.isExpired()) {
             portal.snapshot = transaction().views().keep();
@@ -285,8 +289,7 @@ final class SessionContext {
         }
     }
 
-    /// The kind of lock that it waits for, as `pg_locks` calls it; null if it waits for none. Any
-    /// thread.
+    /// Returns the `locktype` of the lock that the session waits for, or null. Any thread.
     @Nullable String waitsFor() {
         if (sessionLocks.awaited() != null) {
             return "advisory";
@@ -310,11 +313,11 @@ final class SessionContext {
 
             var begun = block.begun();
             if (begun != null && !begun.deferred().isEmpty()) {
-                // The last statement's may be older than that of the code within it.
+                // The last statement's catalog may be older than that of the functions it called.
                 env.forgetCatalog();
                 // Deferred triggers must see what was acknowledged before the COMMIT.
                 isProvenSince &= isInside;
-                // Now, and not within the commit: they may send notifications.
+                // The checks run before the commit itself, because triggers may send notifications.
                 begun.beginStatement(false);
                 begun.deferred().set(null, false);
             }
@@ -350,7 +353,8 @@ final class SessionContext {
         }
     }
 
-    /// After an error: see [TransactionBlock#fail].
+    /// Handles an error: rolls back an implicit transaction, or fails the block
+    /// ([TransactionBlock#fail]).
     void fail() {
         if (block.state() == TransactionBlock.State.FAILED) {
             return;
@@ -365,13 +369,13 @@ final class SessionContext {
         block.fail();
     }
 
-    /// The number of the present statement: a portal that finds another one here must not read on
-    /// in its view.
+    /// Returns the number of the current statement. A portal that last ran under another number
+    /// must not use the current snapshot.
     long statement() {
         return statement;
     }
 
-    /// The present statement's surroundings.
+    /// Returns the session state to pass to the [Engine].
     Work work() {
         return new Work(transaction(), catalog, env, settings);
     }

@@ -12,7 +12,7 @@ import dev.mainstay.sql.type.Formats;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The session as functions see it.
+/// The session's implementation of [Env], through which SQL functions reach it.
 final class SessionEnv implements Env {
 
     private final SessionContext context;
@@ -21,7 +21,7 @@ final class SessionEnv implements Env {
     private SplittableRandom random = new SplittableRandom();
     private @Nullable Transaction transaction;
 
-    /// The catalog of the present statement, once it was asked for.
+    /// The current statement's catalog; null until it is first needed.
     private @Nullable CatalogView view;
 
     private long statementMicros;
@@ -40,12 +40,12 @@ final class SessionEnv implements Env {
         view = null;
     }
 
-    /// A message of the client arrived.
+    /// Sets `statement_timestamp()` when a client's message arrives.
     void beginMessage(long nowMicros) {
         statementMicros = nowMicros;
     }
 
-    /// The statement has changed the catalog, or its path.
+    /// Drops the cached catalog, because the catalog or the search path has changed.
     void forgetCatalog() {
         view = null;
     }
@@ -80,7 +80,7 @@ final class SessionEnv implements Env {
         return known;
     }
 
-    /// That of the present statement, or between transactions what a new one would see.
+    /// Returns the current statement's catalog or, between transactions, the newest catalog.
     CatalogView latestCatalog() {
         var present = transaction;
         return present != null && present.equals(context.block.begun())
@@ -145,7 +145,7 @@ final class SessionEnv implements Env {
         }
     }
 
-    /// The session does something that its client has not asked for.
+    /// Suppresses notices while the session does work that its client did not ask for.
     void setQuiet(boolean isQuiet) {
         this.isQuiet = isQuiet;
     }

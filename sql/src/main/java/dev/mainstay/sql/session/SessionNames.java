@@ -6,8 +6,8 @@ import dev.mainstay.sql.function.Env;
 import dev.mainstay.sql.type.ObjectNames;
 import org.jspecify.annotations.Nullable;
 
-/// Names for the reg* types by the catalog that the present statement sees. It is asked only when
-/// such a value is read or written.
+/// Resolves the names of the reg* types in the current statement's catalog, which is fetched only
+/// when such a value is read or written.
 final class SessionNames implements ObjectNames {
 
     private final Env env;

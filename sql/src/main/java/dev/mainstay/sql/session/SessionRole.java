@@ -3,12 +3,12 @@ package dev.mainstay.sql.session;
 import dev.mainstay.sql.setting.SessionSettings;
 import dev.mainstay.sql.txn.Database;
 
-/// Whether a session is a primary's or a standby's, by the role of its node, `ha.route` and
-/// `ha.on_demote`. Any thread.
+/// Decides whether a session acts as on a primary or as on a standby, from the role of its node,
+/// `ha.route` and `ha.on_demote`. Thread-safe.
 ///
-/// Two questions differ on a node that has lost the leadership. Pools keep their connections and
-/// expect to go on writing, so the session does not become a standby's. Monitors keep theirs too
-/// and expect to learn the node's role, so the session is in recovery.
+/// The two questions have different answers on a node that has lost the leadership. Pools keep
+/// their connections and expect to go on writing, so [#isStandby] stays false. Monitors keep theirs
+/// too and expect to learn the node's role, so [#isInRecovery] becomes true.
 final class SessionRole {
 
     private final Database database;
@@ -29,8 +29,8 @@ final class SessionRole {
         hasLed = didLead;
     }
 
-    /// What `pg_is_in_recovery()` and the replication views go by. A session that has asked for
-    /// `ha.route = leader` is shown a primary on every node.
+    /// The value for `pg_is_in_recovery()` and the replication views. A session with `ha.route =
+    /// leader` sees a primary on every node.
     boolean isInRecovery() {
         if (database.store().isStandby()) {
             return !settings.get("ha.route").equals("leader");
@@ -39,13 +39,14 @@ final class SessionRole {
         return false;
     }
 
-    /// Whether the session may only read, and by default reads what this node has. Every other
+    /// Whether the session is read-only, and by default reads this node's local state. Every other
     /// session writes through the leader.
     boolean isStandby() {
         return isInRecovery() && !(hasLed && settings.get("ha.on_demote").equals("route"));
     }
 
-    /// Notes that the node has begun or ceased to lead; answers whether the session must end.
+    /// Records that the node has begun or ceased to lead. Returns whether the session must be
+    /// terminated.
     boolean follow(boolean leads) {
         boolean isDemoted = didLead && !leads;
         didLead = leads;

@@ -16,7 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the statements in the code of functions and DO, as part of the client's statement.
+/// Runs the SQL statements inside functions and DO blocks, as part of the client's statement. The
+/// counterpart of PostgreSQL's SPI.
 final class SessionRoutineHost implements RoutineHost {
 
     private final SessionContext context;
@@ -25,7 +26,7 @@ final class SessionRoutineHost implements RoutineHost {
     private int savepoints;
     private long numbers;
 
-    /// Answers that are yet to be read.
+    /// The queries whose rows have not all been read yet.
     private final List<SuspendedQuery> open = new ArrayList<>();
 
     SessionRoutineHost(
@@ -35,7 +36,7 @@ final class SessionRoutineHost implements RoutineHost {
         this.runner = runner;
     }
 
-    /// What a command keeps.
+    /// The compiled form that an embedded statement caches.
     private record Ready(CompiledStatement compiled, @Nullable List<RowColumn> columns) {}
 
     @Override
@@ -71,7 +72,7 @@ final class SessionRoutineHost implements RoutineHost {
                     CommandTag.of(command.statement().stmt())
                             + " is not allowed in a non-volatile function");
         }
-        // What is read later must not see how variables change until then.
+        // Rows that are read later must not see later changes of the variables.
         @Nullable Object[] values = isLasting ? given.values().clone() : given.values();
         var running = runner.start(compiled, values);
         boolean isQuery = command.statement().stmt() instanceof SelectStmt;

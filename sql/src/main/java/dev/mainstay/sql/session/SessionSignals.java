@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Cancels and ends sessions of any member, by PostgreSQL's rules of who may. The node of the one
-/// who asks decides that; the other node takes its word.
+/// Cancels and terminates sessions on any member, under PostgreSQL's permission rules. The caller's
+/// node checks the permission, and the target's node trusts it.
 final class SessionSignals implements BackendSignals {
 
     /// The role `pg_signal_backend`.
@@ -47,7 +47,7 @@ final class SessionSignals implements BackendSignals {
         return MemberRows.decode(told);
     }
 
-    /// Does what [#send] has asked for. Answers a row if there was such a session.
+    /// Executes a request from [#send]. Returns one row if the session was found.
     static List<Map<String, @Nullable Object>> obey(Sessions sessions, String question) {
         var words = question.split(" ", -1);
         if (words.length != 2 || !words[1].matches("[0-9]{1,10}")) {

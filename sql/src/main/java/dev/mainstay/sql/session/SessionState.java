@@ -19,37 +19,37 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Who the session is and what follows from its state: roles, and the parameters that are more than
-/// a text.
+/// The session's identity (session user, current role) and the settings that are computed or have
+/// side effects. Implements [Backend] for SQL functions.
 final class SessionState implements Backend, SessionSettings.Session {
 
     private static final String NONE = "none";
     private static final long EPOCH_MICROS = 946_684_800_000_000L;
 
-    /// Of `synchronous_commit`, the weakest first.
+    /// The values of `synchronous_commit`, weakest first.
     private static final List<String> LEVELS =
             List.of("off", "local", "remote_write", "on", "remote_apply");
 
     private final SessionContext context;
     private final ObjectNames names = new Names();
 
-    /// A role as it was when the session became it. The parameters hold names, which may come to
-    /// mean others.
+    /// A role as it was when the session assumed it. The settings hold only names, which may later
+    /// refer to other roles.
     private record Taken(int oid, boolean wasSuperuser) {}
 
     private final Taken signedOn;
 
-    /// By the values that `session_authorization` and `role` have had.
+    /// The assumed roles, by the values that `session_authorization` and `role` have had.
     private final Map<String, Taken> users = new HashMap<>();
 
     private final Map<String, Taken> roles = new HashMap<>();
 
-    /// See [#runAs]; 0 for none.
+    /// The role that overrides the current role (see [#runAs]); 0 for none.
     private int lent;
 
     private boolean isRestricted;
 
-    /// See [#restoreRole].
+    /// Whether [#restoreRole] is running, which skips the permission checks.
     private boolean isRestoring;
 
     SessionState(SessionContext context) {
@@ -136,8 +136,7 @@ final class SessionState implements Backend, SessionSettings.Session {
         }
     }
 
-    /// Lets a role's privileges count whatever the session has set, or with 0 no more. Answers what
-    /// to go back to.
+    /// Overrides the current role, or ends the override with 0. Returns the previous override.
     int lend(int role) {
         int before = lent;
         lent = role;
@@ -246,7 +245,7 @@ final class SessionState implements Backend, SessionSettings.Session {
         return names;
     }
 
-    /// Looks into the catalog of the present statement.
+    /// Resolves names in the current statement's catalog.
     private final class Names implements ObjectNames {
 
         @Override
@@ -327,8 +326,8 @@ final class SessionState implements Backend, SessionSettings.Session {
         return null;
     }
 
-    /// `synchronous_commit`, or the least that is allowed if that is more: what a session begins
-    /// with, or has set before the least was raised, has passed no check.
+    /// Returns `synchronous_commit`, raised to `ha.min_synchronous_commit`. The setting can be
+    /// lower if the session began with it, or set it before the minimum was raised.
     String durability() {
         var level = context.settings.get("synchronous_commit");
         var least = context.settings.get("ha.min_synchronous_commit");
@@ -368,7 +367,8 @@ final class SessionState implements Backend, SessionSettings.Session {
         return status == null ? null : status.label();
     }
 
-    /// Goes back to a role that the session has had; null for that with which it began.
+    /// Restores a role that the session had earlier, without a permission check; null restores the
+    /// initial one.
     void restoreRole(@Nullable String role, boolean isLocal) {
         isRestoring = true;
         try {
@@ -378,7 +378,7 @@ final class SessionState implements Backend, SessionSettings.Session {
         }
     }
 
-    /// Else code that runs as its owner could become whoever has called it.
+    /// Keeps a SECURITY DEFINER function from assuming the role of its caller.
     private void checkNotLent(String parameter) {
         if (lent != 0) {
             throw denied(
@@ -393,7 +393,7 @@ final class SessionState implements Backend, SessionSettings.Session {
         }
     }
 
-    /// Throws unless the session's user may act as this role.
+    /// Throws unless the session user may assume this role.
     void checkRole(CatalogView catalog, String name) {
         if (name.equals(NONE)) {
             return;
@@ -406,9 +406,9 @@ final class SessionState implements Backend, SessionSettings.Session {
         roles.put(name, new Taken(wanted.oid(), wanted.isSuperuser()));
     }
 
-    /// What SET ROLE has said ends with it.
+    /// Executes SET SESSION AUTHORIZATION, which also resets SET ROLE.
     ///
-    /// @param name empty for who has signed on
+    /// @param name empty for the user who logged in
     private String authorization(String name, boolean isLocal) {
         checkNotLent("session_authorization");
         if (name.isEmpty()) {

@@ -21,7 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The system views that show sessions, their cursors and prepared statements.
+/// Builds the system views about sessions: their activity, locks, cursors, prepared statements and
+/// statistics.
 final class SessionViews implements ServerRows {
 
     private static final double MILLI = 1_000;
@@ -29,7 +30,7 @@ final class SessionViews implements ServerRows {
     /// The role `pg_read_all_stats`.
     private static final int READ_ALL_STATS = 3375;
 
-    /// What is shown of sessions of others.
+    /// The columns of other users' sessions that everyone may see.
     private static final Set<String> SEEN_BY_ALL =
             Set.of("member", "datid", "datname", "pid", "usesysid", "usename", "application_name");
 
@@ -108,12 +109,12 @@ final class SessionViews implements ServerRows {
         return rows;
     }
 
-    /// What other members ask of this one's sessions.
+    /// Serves another member's request about this node's sessions.
     static byte[] tell(Sessions sessions, byte[] question) {
         return MemberRows.encode(answer(sessions, new String(question, StandardCharsets.UTF_8)));
     }
 
-    /// No rows for a question that is not known here.
+    /// Returns the rows for a request; none if this build does not know the request.
     static List<Map<String, @Nullable Object>> answer(Sessions sessions, String question) {
         return switch (question) {
             case "pg_stat_activity" -> activities(sessions);
@@ -123,7 +124,8 @@ final class SessionViews implements ServerRows {
         };
     }
 
-    /// The rows of all members. One that does not answer has a row without anything else.
+    /// Collects a view's rows from all members. A member that does not respond gets one row with
+    /// only its name.
     private List<Map<String, @Nullable Object>> ofAll(String relation) {
         var rows = new ArrayList<Map<String, @Nullable Object>>();
         var cluster = context.env.engine().cluster();
@@ -172,7 +174,7 @@ final class SessionViews implements ServerRows {
         return row;
     }
 
-    /// As this session may see them.
+    /// Fills in role names and addresses, and hides what the current user may not see.
     private List<Map<String, @Nullable Object>> completed(
             List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
@@ -194,7 +196,7 @@ final class SessionViews implements ServerRows {
         return rows;
     }
 
-    /// Whose session a row of `pg_stat_activity` shows. Members of earlier builds tell only a name.
+    /// Returns the role of a `pg_stat_activity` row. Members of older builds send only its name.
     static @Nullable Role roleOf(Map<String, ? extends @Nullable Object> row, CatalogView catalog) {
         if (row.get("usesysid") instanceof Long oid) {
             return catalog.role(oid.intValue());
@@ -202,7 +204,7 @@ final class SessionViews implements ServerRows {
         return row.get("usename") instanceof String name ? catalog.role(name) : null;
     }
 
-    /// What others' statements say is for those who may see their sessions.
+    /// Hides the query texts of users whose sessions the current user may not see.
     private List<Map<String, @Nullable Object>> visible(List<Map<String, @Nullable Object>> rows) {
         var self = context.view().role(context.state.currentRole());
         var rights = self == null ? null : new RolePrivileges(context.view(), self);
@@ -239,7 +241,7 @@ final class SessionViews implements ServerRows {
         return rows;
     }
 
-    /// What this node's sessions have done.
+    /// Builds `pg_stat_database` from this node's counters.
     private List<Map<String, @Nullable Object>> database() {
         var counters = context.node.counters();
         var times = context.node.times();
@@ -268,8 +270,8 @@ final class SessionViews implements ServerRows {
         return List.of(row);
     }
 
-    /// Queries read a state of their own: replay ends none, but for one whose state is no longer
-    /// kept.
+    /// Builds `pg_stat_database_conflicts`. Replay never cancels a query, since each query has its
+    /// own snapshot; only expired snapshots count.
     private List<Map<String, @Nullable Object>> conflicts() {
         return List.of(
                 Map.of(

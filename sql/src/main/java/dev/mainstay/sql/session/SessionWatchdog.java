@@ -7,9 +7,10 @@ import dev.mainstay.sql.txn.Transaction;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Takes from a session what it may have no longer: a state that is beyond `ha.max_snapshot_age` or
-/// `ha.snapshot_space_limit`, for which the disk keeps all that has changed since, and with
-/// `ha.terminate_dropped_roles` its life. One thread other than the session's.
+/// Enforces limits on a session from a background thread. It expires snapshots beyond
+/// `ha.max_snapshot_age` or `ha.snapshot_space_limit`, since the disk must keep every version that
+/// has changed since a snapshot. With `ha.terminate_dropped_roles` it terminates the sessions of
+/// dropped roles.
 final class SessionWatchdog {
 
     private final SessionContext context;
@@ -18,14 +19,17 @@ final class SessionWatchdog {
         this.context = context;
     }
 
-    /// @param catalog read after the session had begun
+    /// Whether the session must be terminated because its role was dropped.
+    ///
+    /// @param catalog must have been read after the session began
     boolean mustEnd(CatalogView catalog) {
         return context.loginRole != 0
                 && catalog.role(context.loginRole) == null
                 && context.settings.isOn("ha.terminate_dropped_roles");
     }
 
-    /// A statement of a transaction that writes, as a long COPY does, is left to end.
+    /// Cancels a query whose snapshot is too old, and expires the snapshots of an idle session. A
+    /// statement in a transaction that writes, such as a long COPY, may finish.
     void lookAtAge() {
         var old = tooOld();
         if (old == null) {
@@ -38,13 +42,13 @@ final class SessionWatchdog {
         context.client.ifIdle(this::expire);
     }
 
-    /// Else each statement has its own, and the old one may be that of a cursor which is long
-    /// closed.
+    /// Whether all statements share one snapshot. Otherwise the old snapshot may belong to a cursor
+    /// that was closed long ago.
     private static boolean hasOneState(Transaction transaction) {
         return transaction.isolation() != Isolation.READ_COMMITTED;
     }
 
-    /// The greatest age that both limits allow now.
+    /// Returns the greatest snapshot age that both limits allow now.
     private long limitNanos() {
         long millis = context.settings.number("ha.max_snapshot_age");
         long kilobytes = context.settings.number("ha.snapshot_space_limit");
@@ -55,7 +59,7 @@ final class SessionWatchdog {
                         : context.node.written().ageNanos(kilobytes << 10, System.nanoTime()));
     }
 
-    /// The session's transaction, if it keeps a state that is.
+    /// Returns the session's transaction if its oldest snapshot is too old, else null.
     private @Nullable Transaction tooOld() {
         var transaction = context.block.begun();
         if (transaction == null) {
@@ -65,7 +69,7 @@ final class SessionWatchdog {
         return age > limitNanos() ? transaction : null;
     }
 
-    /// It may be in another transaction by now.
+    /// Checks the age again, because the session may be in another transaction by now.
     private void expire() {
         var old = tooOld();
         if (old != null) {

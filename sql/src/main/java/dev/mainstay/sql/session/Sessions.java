@@ -18,7 +18,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// The sessions of one node, and what they share. Any thread.
+/// The sessions of one node, and the state that they share. Thread-safe.
 public final class Sessions implements Backends, AutoCloseable {
 
     /// A process id has the node's number above these bits.
@@ -31,7 +31,7 @@ public final class Sessions implements Backends, AutoCloseable {
     private final int limit;
     private final NotificationBroadcast broadcast;
 
-    /// Begins anywhere, so that numbers from before a restart do not come again at once.
+    /// Starts at random, so that process ids from before a restart are not reused at once.
     private final AtomicInteger sequence =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(1 << SEQUENCE_BITS));
 
@@ -44,8 +44,8 @@ public final class Sessions implements Backends, AutoCloseable {
     private final DatabaseCounters counters = new DatabaseCounters();
     private final LsnTimeline written = new LsnTimeline();
 
-    /// @param node its number in the cluster, 0 to 2047
-    /// @param limit how many sessions there may be
+    /// @param node the node's number in the cluster, 0 to 2047
+    /// @param limit the most sessions that may be open
     public Sessions(Database database, CatalogStore catalog, Engine engine, int node, int limit) {
         this.database = database;
         this.broadcast = new NotificationBroadcast(database.store().feed());
@@ -59,7 +59,7 @@ public final class Sessions implements Backends, AutoCloseable {
         timer.setRemoveOnCancelPolicy(true);
     }
 
-    /// The number of the node on which a session of this process id is.
+    /// Returns the number of the node that runs the session with this process id.
     public static int nodeOf(int processId) {
         return processId >>> SEQUENCE_BITS;
     }
@@ -68,7 +68,7 @@ public final class Sessions implements Backends, AutoCloseable {
         return node;
     }
 
-    /// Opens a session for a user who has proven to be one. 53300 if there are too many.
+    /// Opens a session for an authenticated user. Fails with 53300 if there are too many sessions.
     public Session open(Login login, SessionClient client) {
         if (open.size() >= limit) {
             throw new SqlException(
@@ -108,13 +108,14 @@ public final class Sessions implements Backends, AutoCloseable {
         isSwept = true;
     }
 
-    /// Before a sign-on: waits for the roles and passwords that were changed elsewhere a moment
-    /// ago. A node without a leader goes by what it has, as a PostgreSQL standby does.
+    /// Waits briefly before a login for roles and passwords that were just changed on another node.
+    /// A node without a leader uses what it has, as a PostgreSQL standby does.
     public void tryCatchUp() {
         database.store().tryCatchUp();
     }
 
-    /// The catalog as a new transaction sees it, for those who have no session yet.
+    /// Returns this node's newest catalog, outside of any session. This also refreshes the settings
+    /// of ALTER SYSTEM.
     public CatalogSnapshot look() {
         var transaction = database.begin(Isolation.READ_COMMITTED, true, 0);
         try {
@@ -145,20 +146,22 @@ public final class Sessions implements Backends, AutoCloseable {
         return broadcast;
     }
 
-    /// To be called often: locks are reclaimed from a new leader. A session that cannot have its
-    /// advisory locks back is ended, as if its server had gone.
+    /// Reclaims locks from a new leader, and terminates sessions that cannot get their advisory
+    /// locks back, as if their server had died. Must be called often.
     public void renewLocks() {
         database.lockOwners().followLeader();
         open.values().forEach(Session::checkLocks);
     }
 
-    /// To be called by one thread, when this node has begun or ceased to lead.
+    /// Applies `ha.on_demote` to all sessions. Called by one thread when this node has begun or
+    /// ceased to lead.
     public void followRole() {
         boolean leads = !database.store().isStandby();
         open.values().forEach(session -> session.followRole(leads));
     }
 
-    /// To be called now and then, by one thread that may block; see [SessionWatchdog].
+    /// Runs the [SessionWatchdog] on all sessions. Called periodically, by one thread that may
+    /// block.
     public void oversee() {
         var present = List.copyOf(open.values());
         if (!present.isEmpty()) {
@@ -168,24 +171,24 @@ public final class Sessions implements Backends, AutoCloseable {
         }
     }
 
-    /// For the thread of [#oversee].
+    /// Only for the thread of [#oversee].
     LsnTimeline written() {
         return written;
     }
 
-    /// What an integer parameter is for this node, in its own unit.
+    /// Returns this node's value of an integer setting, in the setting's unit.
     public long setting(String name) {
         look();
         return SessionSettings.number(name, catalog.system());
     }
 
-    /// How long open transactions may go on when this node stops.
+    /// Returns how long open transactions may continue when this node stops.
     public Duration drainTimeout() {
         if (!open.isEmpty()) {
             try {
                 look();
             } catch (SqlException _) {
-                // Then what was known last counts.
+                // The last known value applies.
             }
         }
         return Duration.ofMillis(SessionSettings.number("ha.drain_timeout", catalog.system()));
@@ -200,19 +203,19 @@ public final class Sessions implements Backends, AutoCloseable {
         return open.values().stream().map(Session::activity).toList();
     }
 
-    /// All that are open now.
+    /// Returns the open sessions.
     Collection<Session> open() {
         return open.values();
     }
 
-    /// How all sessions until now have spent their time.
+    /// Returns the total times of all sessions, open and closed.
     SessionActivity.Times times() {
         var times = counters.pastTimes();
         open.values().forEach(session -> session.addTo(times));
         return times;
     }
 
-    /// Answers what another member asks of these sessions; see [Cluster#askSessions].
+    /// Serves another member's request about these sessions; see [Cluster#askSessions].
     public byte[] tell(byte[] question) {
         return SessionViews.tell(this, question);
     }
@@ -220,7 +223,8 @@ public final class Sessions implements Backends, AutoCloseable {
     @Override
     public List<Integer> blockers(int processId) {
         var session = open.get(processId);
-        // Monitors ask for every session: only one that waits is worth a question to the leader.
+        // Monitors ask this for every session, so only a waiting session is worth a request to the
+        // leader.
         return session != null && !session.isWaitingForLock()
                 ? List.of()
                 : database.lockOwners().blockers(processId);
@@ -250,7 +254,7 @@ public final class Sessions implements Backends, AutoCloseable {
         counters.statements.clear();
     }
 
-    /// Ends all sessions: the node stops.
+    /// Terminates all sessions, because the node stops.
     public void terminateAll() {
         open.values().forEach(Session::terminate);
     }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// SET, RESET and SHOW.
+/// Executes SET, RESET and SHOW.
 final class SettingCommands {
 
     private final SessionContext context;
@@ -52,7 +52,7 @@ final class SettingCommands {
         } else {
             var setting = SettingList.find(show.name());
             if (setting != null && setting.context() == Setting.Context.SIGHUP) {
-                // Another session may have changed it.
+                // Another session may have changed the setting with ALTER SYSTEM.
                 context.node.look();
             }
             var value = context.settings.show(show.name());
@@ -103,7 +103,7 @@ final class SettingCommands {
         return texts;
     }
 
-    /// SET TRANSACTION and SET SESSION CHARACTERISTICS.
+    /// Executes SET TRANSACTION and SET SESSION CHARACTERISTICS.
     private void setModes(String name, VariableSetStmt statement) {
         boolean isSession = name.toUpperCase(Locale.ROOT).startsWith("SESSION");
         if (!isSession && !context.block.isOpen()) {

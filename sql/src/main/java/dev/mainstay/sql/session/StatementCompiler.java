@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Makes statements ready to run, and finds out what they take and give.
+/// Turns parsed statements into [CompiledStatement]s: plans them through the [Engine], locks their
+/// tables, and plans them again when the catalog has changed.
 final class StatementCompiler {
 
     private final SessionContext context;
@@ -30,12 +31,12 @@ final class StatementCompiler {
         this.context = context;
     }
 
-    /// Begins a statement of the transaction if the catalog is needed.
+    /// Compiles a statement. Begins a statement in the transaction if it needs the catalog.
     CompiledStatement compile(StatementSource source, List<Integer> types) {
         return compile(source, types, null);
     }
 
-    /// @param variables of the function in whose code it stands, or null
+    /// @param variables the variables of the enclosing function, or null
     CompiledStatement compile(
             StatementSource source, List<Integer> types, @Nullable VariableResolver variables) {
         var planned = planned(source.statement());
@@ -58,7 +59,7 @@ final class StatementCompiler {
         return new CompiledStatement(source, types, null, List.of(), columns, List.of(), null);
     }
 
-    /// What must be planned to carry a statement out: itself, or the query in it.
+    /// Returns the part that needs a plan: the statement itself, the query inside it, or null.
     private static @Nullable Statement planned(Statement statement) {
         return switch (statement) {
             case SelectStmt select when select.into() != null -> null;
@@ -69,7 +70,8 @@ final class StatementCompiler {
         };
     }
 
-    /// Null if the statement has failed in a catalog that is out of date since it has its locks.
+    /// Plans a statement. Returns null to ask for a retry if planning failed against a catalog that
+    /// became outdated while it waited for locks.
     private @Nullable CompiledStatement tryToPlan(
             StatementSource source,
             Statement planned,
@@ -107,7 +109,7 @@ final class StatementCompiler {
         try {
             prepared = context.engine().prepare(inner, types, variables, context.work());
         } catch (SqlException e) {
-            // What is missing may have been made elsewhere a moment ago.
+            // A missing object may just have been created on another node.
             if (guess == ReadProof.FIRST) {
                 throw e;
             }
@@ -128,7 +130,8 @@ final class StatementCompiler {
                 variables);
     }
 
-    /// The least that the statement can need, by its text. Its plan may ask for more.
+    /// Returns the cheapest proof that the statement's text allows. Its plan may need a stronger
+    /// one.
     private static ReadProof guess(Statement statement) {
         return switch (statement) {
             case SelectStmt select when select.fromClause().isEmpty() && select.larg() == null ->
@@ -150,8 +153,8 @@ final class StatementCompiler {
         };
     }
 
-    /// The same statement for the catalog as it is now. Its columns may not change, because
-    /// somebody was told of them.
+    /// Returns the statement compiled for the current catalog. Its result columns must not change,
+    /// because the client already knows them.
     CompiledStatement refresh(CompiledStatement known) {
         var prepared = known.prepared();
         if (prepared == null) {
@@ -169,8 +172,8 @@ final class StatementCompiler {
         return fresh;
     }
 
-    /// The same if the catalog is still that for which it was planned, else null. Begins a
-    /// statement of the transaction.
+    /// Begins a statement in the transaction. Returns `known` if its plan is still valid, else
+    /// null.
     @Nullable CompiledStatement current(CompiledStatement known) {
         var prepared = known.prepared();
         if (prepared == null) {
@@ -184,9 +187,9 @@ final class StatementCompiler {
         return isCurrent && lockTables(prepared) ? known : null;
     }
 
-    /// Locks the tables of a statement, as PostgreSQL does when it parses or binds it. Afterwards
-    /// the statement sees what the earlier holders of those locks have committed, if its isolation
-    /// level allows. False if it must be planned again.
+    /// Locks a statement's tables, as PostgreSQL does at Parse or Bind. Afterwards the statement
+    /// sees what earlier holders of those locks have committed, if its isolation level allows that.
+    /// Returns false if the statement must be planned again.
     private boolean lockTables(Prepared prepared) {
         var block = context.block;
         if (block.isLocal() || block.isStandby()) {

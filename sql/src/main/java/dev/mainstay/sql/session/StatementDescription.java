@@ -3,9 +3,9 @@ package dev.mainstay.sql.session;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a statement takes and gives, or a portal gives.
+/// The reply to Describe, for a statement or a portal.
 ///
-/// @param parameters their types' oids
-/// @param columns null if it gives no rows
+/// @param parameters the oids of the parameter types
+/// @param columns null if no rows are returned
 public record StatementDescription(
         List<Integer> parameters, @Nullable List<ResultColumn> columns, short[] formats) {}

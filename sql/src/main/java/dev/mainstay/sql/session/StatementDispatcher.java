@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Begins to run compiled statements, each in the place that knows it.
+/// Starts compiled statements: sends planned statements and DDL to the [Engine], and each utility
+/// statement to its command class, like PostgreSQL's `ProcessUtility`.
 final class StatementDispatcher {
 
     private final SessionContext context;
@@ -169,7 +170,7 @@ final class StatementDispatcher {
         };
     }
 
-    /// What the DDL does; it writes, and later statements see another catalog.
+    /// Executes a DDL or maintenance statement, after which the cached catalog is outdated.
     private RunningStatement define(CompiledStatement compiled) {
         var statement = compiled.source().statement();
         var tag = CommandTag.of(statement);
@@ -198,7 +199,7 @@ final class StatementDispatcher {
         }
     }
 
-    /// SELECT INTO makes a table of its query.
+    /// Rewrites SELECT INTO as CREATE TABLE AS.
     private static StatementSource definition(StatementSource source) {
         if (!(source.statement() instanceof PreparableStmt.SelectStmt select)
                 || select.into() == null) {

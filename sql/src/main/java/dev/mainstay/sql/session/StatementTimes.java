@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the statements of this node's clients have taken, by user and kind, for
-/// `pg_stat_statements`. Any thread; all is guarded by `this`.
+/// The data of `pg_stat_statements` on this node, by user and query id. Thread-safe: everything is
+/// guarded by `this`.
 final class StatementTimes {
 
     private static final int KINDS_MAX = 5_000;
@@ -22,7 +22,7 @@ final class StatementTimes {
     private final Map<Whose, Sums> all = new HashMap<>();
     private long characters;
 
-    /// Times are milliseconds.
+    /// The totals of one user and query id. Times are in milliseconds.
     private static final class Sums {
 
         private final String text;
@@ -32,7 +32,7 @@ final class StatementTimes {
         private double min = Double.MAX_VALUE;
         private double max;
 
-        /// Of the distances from the mean, as Welford sums them.
+        /// The sum of squared deviations from the mean, by Welford's method.
         private double squares;
 
         private Sums(String text) {
@@ -80,7 +80,8 @@ final class StatementTimes {
         characters = 0;
     }
 
-    /// With texts that fit into one message together.
+    /// Returns the rows with shortened query texts, so that they fit into one message to another
+    /// member.
     List<Map<String, @Nullable Object>> shortRows() {
         var rows = rows();
         for (var row : rows) {

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a query between which other statements run: read a batch at a time, each in the view
-/// that the query began with.
+/// The rows of a query that a function reads while it runs other statements. Rows are fetched in
+/// batches, each under the query's original snapshot.
 final class SuspendedQuery implements Rows {
 
     private static final int BATCH = 1000;
@@ -40,7 +40,7 @@ final class SuspendedQuery implements Rows {
         return isOver;
     }
 
-    /// The transaction is about to end, and the code goes on.
+    /// Reads all remaining rows, because the procedure is about to end its transaction.
     void readAll() {
         while (!isOver && view != null) {
             var present = transaction.views().enter();
@@ -53,7 +53,7 @@ final class SuspendedQuery implements Rows {
         }
     }
 
-    /// Reads rows behind those that are still here, until there are so many.
+    /// Appends rows to the unread ones, up to `count` in all.
     private void fill(int count) {
         batch.subList(0, next).clear();
         next = 0;

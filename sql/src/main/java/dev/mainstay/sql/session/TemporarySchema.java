@@ -14,15 +14,16 @@ import dev.mainstay.sql.catalog.CatalogView.Namespace;
 import dev.mainstay.sql.kind.Persistence;
 import java.util.List;
 
-/// The session's temporary tables and whatever else goes with it.
+/// Operations on a session's temporary schema: ON COMMIT actions, cleanup, and the test of what a
+/// standby may do.
 final class TemporarySchema {
 
     private static final String PREFIX = "pg_temp_";
 
     private TemporarySchema() {}
 
-    /// Whether a statement makes or changes nothing but temporary tables: then a standby's session
-    /// may do it too.
+    /// Whether a statement creates or changes only temporary relations, so that a session on a
+    /// standby may run it.
     static boolean isAllThatChanges(SessionContext context, Statement statement) {
         return switch (statement) {
             case TableStmt.CreateStmt create -> isTemporary(create.relation());
@@ -52,7 +53,7 @@ final class TemporarySchema {
                 || "pg_temp".equals(relation.schemaname());
     }
 
-    /// Temporary ones hide others of the same name.
+    /// Whether a temporary relation has this name. It would hide a permanent one.
     private static boolean exists(SessionContext context, String name) {
         int schema = context.catalog.temporaryNamespace();
         if (schema == 0) {
@@ -63,7 +64,7 @@ final class TemporarySchema {
                 || context.view().tableOfIndex(schema, name) != null;
     }
 
-    /// ON COMMIT of the tables that have it.
+    /// Runs the ON COMMIT actions of temporary tables.
     static void finish(SessionContext context) {
         if (context.catalog.onCommitActions().isEmpty() || context.block.begun() == null) {
             return;
@@ -82,8 +83,8 @@ final class TemporarySchema {
         }
     }
 
-    /// Drops what sessions left behind when this node went down, as part of the present
-    /// transaction.
+    /// Drops, in the current transaction, the temporary schemas that sessions left behind when this
+    /// node went down.
     static void dropLeftovers(SessionContext context) {
         context.beginStatement(true);
         var left = context.view().namespaces().stream().filter(s -> isLeft(context, s)).toList();
@@ -104,7 +105,7 @@ final class TemporarySchema {
                 && !context.node.has(number);
     }
 
-    /// Drops all of it, as part of the present transaction. Does not say what it dropped.
+    /// Drops the session's temporary schema in the current transaction, without notices.
     static void drop(SessionContext context) {
         int oid = context.catalog.temporaryNamespace();
         if (oid == 0) {

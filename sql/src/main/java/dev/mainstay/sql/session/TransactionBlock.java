@@ -15,18 +15,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The session's transaction: one of a single statement or message sequence, or a block between
-/// BEGIN and its end. The store's transaction begins with the first statement that needs it, so
-/// that its modes can still be set.
+/// The transaction state of a session, like the block states of PostgreSQL's `xact.c`: implicit, or
+/// a block between BEGIN and its end. The underlying [Transaction] begins only with the first
+/// statement that needs it, so that its modes can be set before.
 final class TransactionBlock {
 
     enum State {
-        /// There is none.
+        /// No transaction is running.
         IDLE('I'),
-        /// It ends with its statement, its text or the next Sync.
+        /// The transaction ends with its simple Query or at the next Sync.
         IMPLICIT('I'),
         OPEN('T'),
-        /// Only its end is waited for.
+        /// A statement has failed, and only a rollback can follow.
         FAILED('E');
 
         private final char letter;
@@ -35,13 +35,14 @@ final class TransactionBlock {
             this.letter = letter;
         }
 
-        /// As ReadyForQuery shows it.
+        /// Returns the status letter for ReadyForQuery.
         char letter() {
             return letter;
         }
     }
 
-    /// What BEGIN and SET TRANSACTION choose. `isolation` is PostgreSQL's name.
+    /// The modes that BEGIN and SET TRANSACTION choose. `isolation` is PostgreSQL's name of the
+    /// level.
     record Modes(String isolation, boolean isReadOnly, boolean isDeferrable) {}
 
     private final Database database;
@@ -52,21 +53,21 @@ final class TransactionBlock {
     private final HeldAdvisoryLocks advisory;
     private final List<Savepoint> savepoints = new ArrayList<>();
 
-    /// Volatile, because others may cancel it.
+    /// Volatile: other threads read it to cancel it.
     private volatile @Nullable Transaction transaction;
 
     private State state = State.IDLE;
 
-    /// See [#repeat].
+    /// The attempt under the transaction's idempotency key; see [#repeat].
     private @Nullable IdempotentAttempt attempt;
 
     private Modes modes = new Modes("read committed", false, false);
     private long startMicros;
 
-    /// Whether the session was a standby's when it began: it shows what this node has.
+    /// Whether the session was a standby when the transaction began, so that it reads local state.
     private boolean isLocal;
 
-    /// What the store's transaction was told last.
+    /// The lock timeout that was last passed to the transaction.
     private long lockTimeoutMillis;
 
     private final ReadMode readMode;
@@ -79,7 +80,7 @@ final class TransactionBlock {
     /// Whether a statement has taken a snapshot. LOCK and SET CONSTRAINTS take none.
     private boolean hasSnapshot;
 
-    /// Whether `committedLsn` may lack what the session has committed.
+    /// Whether `committedLsn` may not cover the session's asynchronous commits yet.
     private boolean isEarly;
 
     TransactionBlock(
@@ -104,7 +105,7 @@ final class TransactionBlock {
         return state == State.OPEN;
     }
 
-    /// When it began, in microseconds since 2000-01-01 UTC.
+    /// Returns when the transaction began, in microseconds since 2000-01-01 UTC.
     long startMicros() {
         return startMicros;
     }
@@ -125,7 +126,7 @@ final class TransactionBlock {
         return role.isStandby();
     }
 
-    /// Whether the present transaction began as a standby's.
+    /// Whether the session was a standby when the current transaction began.
     boolean isLocal() {
         return isLocal;
     }
@@ -144,13 +145,13 @@ final class TransactionBlock {
         }
     }
 
-    /// BEGIN; what the implicit transaction did until now belongs to the block.
+    /// Executes BEGIN. The work of the implicit transaction becomes part of the block.
     void open() {
         state = State.OPEN;
     }
 
-    /// A statement that reads waits until the session's own commits show that had not waited for a
-    /// majority. False if there was none.
+    /// Before a statement that reads, waits until the session's asynchronous commits are visible.
+    /// Returns whether it had to wait.
     boolean awaitOwn(boolean isProven, Runnable check) {
         if (!early.isUnderWay() || !(isProven || level() != Isolation.READ_COMMITTED)) {
             return false;
@@ -163,8 +164,8 @@ final class TransactionBlock {
         return early;
     }
 
-    /// The view of a new statement. One that is kept may be needed by a later statement that reads,
-    /// so it is always proven.
+    /// Begins a statement in the transaction. A snapshot that the isolation level keeps is always
+    /// proven fresh, since a later statement may read from it.
     Transaction beginStatement(ReadProof proof) {
         var present = transaction();
         long timeout = settings.limits().lockTimeoutMillis();
@@ -190,7 +191,7 @@ final class TransactionBlock {
         return present;
     }
 
-    /// A position that contains all that this session has committed; 0 if it has not.
+    /// Returns an LSN that covers all commits of this session; 0 if there was none.
     long committedLsn() {
         if (isEarly) {
             early.await(() -> {});
@@ -200,13 +201,13 @@ final class TransactionBlock {
         return committedLsn;
     }
 
-    /// A query runs: from now on its modes are fixed.
+    /// Records that a query has run, which fixes the transaction's modes.
     void use() {
         isUsed = true;
         hasSnapshot = true;
     }
 
-    /// The present view is the one that REPEATABLE READ and SERIALIZABLE keep.
+    /// Makes the current snapshot the one that REPEATABLE READ and SERIALIZABLE keep.
     void keepSnapshot() {
         hasSnapshot = true;
     }
@@ -216,7 +217,7 @@ final class TransactionBlock {
         return level() != Isolation.READ_COMMITTED;
     }
 
-    /// Whether later statements see no newer state than the present one.
+    /// Whether later statements will use the current snapshot.
     boolean isSnapshotFixed() {
         return hasSnapshot && level() != Isolation.READ_COMMITTED;
     }
@@ -224,7 +225,7 @@ final class TransactionBlock {
     Transaction transaction() {
         var present = transaction;
         if (present == null) {
-            // Temporary tables may be written even so: #checkWritable looks at the others.
+            // A read-only transaction may write temporary tables; checkWritable guards the others.
             boolean isReadOnly = modes.isReadOnly() && level() == Isolation.SERIALIZABLE;
             lockTimeoutMillis = settings.limits().lockTimeoutMillis();
             present = database.begin(level(), isReadOnly, lockTimeoutMillis, session);
@@ -233,13 +234,13 @@ final class TransactionBlock {
         return present;
     }
 
-    /// Whether it has changed something, or is about to.
+    /// Whether the transaction has written or has an id.
     boolean hasWritten() {
         var present = transaction;
         return present != null && present.isNumbered();
     }
 
-    /// The store's transaction if it has begun; from any thread.
+    /// Returns the transaction, or null if it has not begun. Any thread.
     @Nullable Transaction begun() {
         return transaction;
     }
@@ -281,7 +282,7 @@ final class TransactionBlock {
         restart();
     }
 
-    /// SET TRANSACTION SNAPSHOT.
+    /// Executes SET TRANSACTION SNAPSHOT.
     void adopt(String name) {
         checkUnused("SET TRANSACTION SNAPSHOT must be called before any query");
         if (level() == Isolation.READ_COMMITTED) {
@@ -290,7 +291,7 @@ final class TransactionBlock {
                     "a snapshot-importing transaction must have isolation level SERIALIZABLE or"
                             + " REPEATABLE READ");
         }
-        // It may have begun for the catalog's sake.
+        // The transaction may have begun just to read the catalog.
         restart();
         if (!database.adopt(transaction(), name)) {
             throw new SqlException(
@@ -300,7 +301,7 @@ final class TransactionBlock {
         use();
     }
 
-    /// `pg_export_snapshot()`.
+    /// Executes `pg_export_snapshot()`.
     String export() {
         if (!savepoints.isEmpty()) {
             throw active("cannot export a snapshot from a subtransaction");
@@ -327,7 +328,7 @@ final class TransactionBlock {
         return new SqlException(SqlState.ACTIVE_SQL_TRANSACTION, message);
     }
 
-    /// A transaction that began before its modes were set has done nothing yet: begin it again.
+    /// Discards a transaction that began before its modes were set and has done nothing yet.
     private void restart() {
         var present = transaction;
         if (present != null && !isUsed && savepoints.isEmpty()) {
@@ -337,7 +338,8 @@ final class TransactionBlock {
         }
     }
 
-    /// Throws 25006 where nothing may be changed.
+    /// Throws 25006 in a read-only transaction, and 40001 if the session has become a standby since
+    /// the transaction began.
     void checkWritable(String tag) {
         if (modes.isReadOnly()) {
             throw new SqlException(
@@ -353,7 +355,7 @@ final class TransactionBlock {
         }
     }
 
-    /// Throws 25006 where another node leads.
+    /// Throws 25006 if the session is a standby.
     void checkNotStandby(String tag) {
         if (isStandby()) {
             throw new SqlException(
@@ -376,7 +378,8 @@ final class TransactionBlock {
         }
     }
 
-    /// Answers how many portals there were at the savepoint: later ones end.
+    /// Executes ROLLBACK TO. Returns the number of portals at the savepoint; the caller closes
+    /// later ones.
     long rollbackTo(String name) {
         int place = find(name);
         while (savepoints.size() > place + 1) {
@@ -388,7 +391,7 @@ final class TransactionBlock {
         settings.rollbackTo(place);
         savepoint.undo().run();
         modes = savepoint.modes();
-        // A block of code can have savepoints without BEGIN.
+        // An exception block of PL/pgSQL sets savepoints without BEGIN.
         state = state == State.IMPLICIT ? state : State.OPEN;
         return savepoint.portals();
     }
@@ -403,19 +406,18 @@ final class TransactionBlock {
                 SqlState.S_E_INVALID_SPECIFICATION, "savepoint \"" + name + "\" does not exist");
     }
 
-    /// Whether a rollback to a savepoint can still save the block.
     boolean hasSavepoints() {
         return !savepoints.isEmpty();
     }
 
-    /// The client has given this transaction a key; answers whether it was committed before.
-    /// Outside of a block it would name nothing but the SET.
+    /// Sets the transaction's idempotency key, and returns whether that key was committed before.
+    /// Outside a block the key is ignored, since it would cover only the SET.
     boolean repeat(String key) {
         attempt = key.isEmpty() || !isOpen() ? null : database.attempt(key);
         return attempt != null && attempt.isCommitted();
     }
 
-    /// Null if there is no key, or if a savepoint before it was returned to.
+    /// Returns the attempt, or null if there is no key or ROLLBACK TO has undone its SET.
     private @Nullable IdempotentAttempt attempt() {
         var present = attempt;
         return present != null && present.key().equals(settings.get("ha.idempotency_key"))
@@ -423,7 +425,7 @@ final class TransactionBlock {
                 : null;
     }
 
-    /// @param hasty who commits without waiting for a majority; null for others
+    /// @param asyncAuthor null for a synchronous commit
     void commit(SessionAsyncCommits.@Nullable Author hasty) {
         var present = attempt() == null ? transaction : transaction();
         try {
@@ -478,14 +480,14 @@ final class TransactionBlock {
         state = State.IDLE;
     }
 
-    /// A new block with the modes of the one that has just ended.
+    /// Opens a new block with the modes of the previous one, for AND CHAIN.
     void chain(Modes before, long nowMicros) {
         start(nowMicros);
         modes = before;
         state = State.OPEN;
     }
 
-    /// After an error a block waits for its end. The locks since its last savepoint go at once.
+    /// Marks the block as failed, and at once releases the locks taken since its last savepoint.
     void fail() {
         state = State.FAILED;
         var present = transaction;

@@ -7,7 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// BEGIN, COMMIT, savepoints and their like.
+/// Executes BEGIN, COMMIT, ROLLBACK and the savepoint commands.
 final class TransactionCommands {
 
     private final SessionContext context;
@@ -62,7 +62,7 @@ final class TransactionCommands {
         return RunningStatement.done(CommandTag.of(statement));
     }
 
-    /// The modes of BEGIN and of SET TRANSACTION.
+    /// Applies transaction modes, such as the isolation level.
     void set(List<DefElem> options) {
         for (var option : options) {
             var value = option.text();

@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// WAIT FOR LSN: returns when this node shows what was committed up to a position.
+/// Executes WAIT FOR LSN, which returns when this node has applied the commits up to an LSN.
 ///
-/// Without a mode it works on the leader too, so that whoever was given a position need not know
-/// who leads. A node that shows something has it on disk, so the modes wait for the same, unless
-/// queries are paused or delayed.
+/// Without a mode it also works on the leader, so a client that has an LSN need not know which node
+/// leads. What a node has applied is also on its disk, so all modes wait for the same event unless
+/// local reads are paused or delayed.
 final class WaitCommand {
 
     static final List<ResultColumn> COLUMNS =
@@ -31,9 +31,9 @@ final class WaitCommand {
 
     private final SessionContext context;
 
-    /// What is asked for.
+    /// The options of the statement.
     ///
-    /// @param mode empty if it was not said
+    /// @param mode empty if none was given
     private record Options(String mode, long timeoutMillis, boolean isThrowing) {}
 
     WaitCommand(SessionContext context) {

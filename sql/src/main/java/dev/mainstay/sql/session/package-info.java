@@ -1,9 +1,25 @@
-/// One SQL session: its settings, its transaction, prepared statements, portals, cursors and COPY.
-/// It knows no network: answers go to a [SessionClient].
+/// SQL sessions: settings, transaction blocks, prepared statements, portals and utility statements.
+/// The package knows no network; results go to a [SessionClient]. A session belongs to one thread,
+/// and other threads only cancel, terminate or inspect it. Start at [Session], then read
+/// [PortalRunner] and [StatementDispatcher].
 ///
-/// [Session] takes what a client asks for, [Engine] is what it needs of parser, planner, executor
-/// and DDL, [Sessions] is what the sessions of a node share. A session belongs to one thread; only
-/// cancelling and ending it comes from others.
+/// - Entry points: [Sessions], [Session], [SessionClient], [Login], and [Engine], the seam to the
+///   parser, planner and executor.
+/// - The path of a statement: [StatementSource], [StatementCompiler], [CompiledStatement],
+///   [NamedStatements], [Portal], [Portals], [PortalRunner], [StatementDispatcher],
+///   [RunningStatement], [CommandTag].
+/// - Utility statements: the classes named `…Command` and `…Commands`, [FreshTable], [AlterNode].
+/// - Session state: [SessionContext], [SessionState], [SessionEnv], [SessionRole],
+///   [InitialSettings], [SearchPath], [ReadMode], [TemporarySchema], [HeldAdvisoryLocks].
+/// - Transactions: [TransactionBlock], [Savepoint], [CommitWait], [LostCommitReport].
+/// - Calling functions: [SessionRoutineHost], [RoutineSessionState], [SuspendedQuery],
+///   [BodyLocations].
+/// - LISTEN and NOTIFY: [ListenState], [NotificationBroadcast], [NotificationHub],
+///   [NotificationQueue].
+/// - Interrupts: [Cancellation], [InterruptScope], [SessionSignals], [SessionWatchdog],
+///   [LsnTimeline].
+/// - Monitoring: [SessionViews], [LockView], [SessionActivity], [StatementTimes],
+///   [DatabaseCounters], [MemberRows], [AuditedChange].
 @NullMarked
 package dev.mainstay.sql.session;
 
