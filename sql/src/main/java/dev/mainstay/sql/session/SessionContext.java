@@ -305,7 +305,7 @@ final class SessionContext {
     void commit() {
         boolean hasWritten = block.hasWritten();
         var copies = hasWritten ? commitWait.wanted() : null;
-        var hasty = hasWritten ? commitWait.hasty() : null;
+        var asyncAuthor = hasWritten ? commitWait.hasty() : null;
         long made = portals.made();
         try {
             portals.commit();
@@ -322,7 +322,7 @@ final class SessionContext {
                 begun.deferred().set(null, false);
             }
             listening.write();
-            block.commit(hasty);
+            block.commit(asyncAuthor);
         } catch (RuntimeException | Error e) {
             portals.rollbackTo(madeBefore);
             block.rollback();

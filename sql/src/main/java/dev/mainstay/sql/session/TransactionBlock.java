@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class TransactionBlock {
 
     enum State {
-        /// No transaction is running.
         IDLE('I'),
         /// The transaction ends with its simple Query or at the next Sync.
         IMPLICIT('I'),
@@ -121,12 +120,10 @@ final class TransactionBlock {
                 settings.isOn("default_transaction_deferrable"));
     }
 
-    /// See [SessionRole#isStandby].
     boolean isStandby() {
         return role.isStandby();
     }
 
-    /// Whether the session was a standby when the current transaction began.
     boolean isLocal() {
         return isLocal;
     }
@@ -212,7 +209,6 @@ final class TransactionBlock {
         hasSnapshot = true;
     }
 
-    /// Whether the isolation level keeps the first snapshot.
     boolean isSnapshotKept() {
         return level() != Isolation.READ_COMMITTED;
     }
@@ -301,7 +297,6 @@ final class TransactionBlock {
         use();
     }
 
-    /// Executes `pg_export_snapshot()`.
     String export() {
         if (!savepoints.isEmpty()) {
             throw active("cannot export a snapshot from a subtransaction");
@@ -426,11 +421,11 @@ final class TransactionBlock {
     }
 
     /// @param asyncAuthor null for a synchronous commit
-    void commit(SessionAsyncCommits.@Nullable Author hasty) {
+    void commit(SessionAsyncCommits.@Nullable Author asyncAuthor) {
         var present = attempt() == null ? transaction : transaction();
         try {
             if (present != null) {
-                commit(present, hasty);
+                commit(present, asyncAuthor);
                 committedLsn = database.store().lsn();
                 isEarly = early.isUnderWay();
             }
@@ -443,10 +438,10 @@ final class TransactionBlock {
         }
     }
 
-    private void commit(Transaction present, SessionAsyncCommits.@Nullable Author hasty) {
+    private void commit(Transaction present, SessionAsyncCommits.@Nullable Author asyncAuthor) {
         long timeout = settings.limits().commitTimeoutMillis();
-        if (attempt() == null && (hasty != null || early.isUsed())) {
-            database.commit(present, early, hasty, timeout);
+        if (attempt() == null && (asyncAuthor != null || early.isUsed())) {
+            database.commit(present, early, asyncAuthor, timeout);
             return;
         }
         try {

@@ -106,7 +106,6 @@ final class OwnedLocks {
         }
     }
 
-    /// Returns the number of locked keys.
     int size() {
         return held.size();
     }
@@ -156,7 +155,6 @@ final class OwnedLocks {
         }
     }
 
-    /// See [LockOwner#takeSoon].
     boolean takeSoon(LockRequest request) {
         var present = pending.isEmpty() ? holder : pendingAt;
         if (present == null || holds(request) || !present.takeSoon(request, timeoutNanos)) {
@@ -167,7 +165,6 @@ final class OwnedLocks {
         return true;
     }
 
-    /// See [LockOwner#awaitTaken].
     void awaitTaken(boolean isWanted) {
         var granter = pendingAt;
         if (granter == null) {
@@ -240,7 +237,6 @@ final class OwnedLocks {
         }
     }
 
-    /// Whether locks were forfeited.
     boolean hasLost() {
         return loss != Loss.NONE;
     }

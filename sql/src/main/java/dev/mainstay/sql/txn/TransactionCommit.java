@@ -38,9 +38,7 @@ final class TransactionCommit {
     /// Commits the transaction, and ends it even if the commit fails.
     ///
     /// @param log proposes the effects and waits for the verdict
-    void run(
-            Function<Effects, Answer>
-                    log) {
+    void run(Function<Effects, Answer> log) {
         // A statement that was cancelled within a savepoint must not fail the commit.
         transaction.locks.beginStatement();
         try {
