@@ -7,6 +7,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.execute.Execution;
 import dev.mainstay.sql.kind.ConstraintKind;
 import dev.mainstay.sql.row.KeyBuilder;
+import dev.mainstay.sql.txn.Strength;
 import dev.mainstay.sql.txn.Transaction;
 import dev.mainstay.sql.txn.Wait;
 import dev.mainstay.statemachine.mvcc.Key;

@@ -260,9 +260,7 @@ final class ForeignKeyChecks {
     boolean isReferredTo(Relation child, Constraint constraint, @Nullable Object[] values) {
         // The table may have lost an index meanwhile.
         var now = Objects.requireNonNull(currentTables.find(child.oid()));
-        return !children.find(
-                        new Reference(now, constraint), values, Strength.KEY_SHARE)
-                .isEmpty();
+        return !children.find(new Reference(now, constraint), values, Strength.KEY_SHARE).isEmpty();
     }
 
     static Relation.ForeignKey foreign(Reference reference) {
