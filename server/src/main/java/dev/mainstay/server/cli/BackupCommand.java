@@ -52,7 +52,7 @@ final class BackupCommand implements Callable<Integer> {
         var part = file.resolveSibling(file.getFileName() + ".part");
         try {
             fetch(part);
-            // What is on the disk, not what was sent to it.
+            // Verify the file on the disk, not the bytes that were sent to it.
             var header = BackupFile.check(part);
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.syncDirectory(file.toAbsolutePath().resolveSibling("."));
@@ -92,7 +92,7 @@ final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    /// Writes what comes, and says now and then how much is missing.
+    /// Writes the received bytes, and prints the progress every two seconds.
     private static final class Progress {
         private final FileChannel out;
         private long saidAt = System.nanoTime();

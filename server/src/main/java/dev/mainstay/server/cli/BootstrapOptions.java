@@ -4,7 +4,7 @@ import dev.mainstay.consensus.Member;
 import dev.mainstay.consensus.MemberId;
 import java.util.List;
 
-/// What a member that has no data yet is told about its group.
+/// The group and the identity with which a member without data starts.
 ///
 /// @param group the group's number, never 0
 /// @param members the first voters; empty for a member that joins a running group

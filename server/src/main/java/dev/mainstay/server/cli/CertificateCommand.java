@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes a certificate for clients on other machines, or takes one back.
+/// Issues a certificate for a client on another machine, or revokes one.
 @Command(
         name = "certificate",
         mixinStandardHelpOptions = true,

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/// A local cluster's verbs. Node numbers count from 0.
+/// The subcommands of `mainstay cluster`. Node numbers count from 0.
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,

@@ -31,9 +31,9 @@ record ClusterFolder(Path path) {
     private static final ConfigRenderOptions READABLE =
             ConfigRenderOptions.defaults().setOriginComments(false);
 
-    /// What `cluster.json` says.
+    /// The contents of `cluster.json`.
     ///
-    /// @param settings those of `--set`, for all nodes
+    /// @param settings those given by `--set`, for all nodes
     record Description(long group, int nodes, int basePort, Map<String, String> settings) {
 
         Description {
@@ -51,7 +51,7 @@ record ClusterFolder(Path path) {
         }
     }
 
-    /// Whether a cluster may be made here.
+    /// Returns whether a cluster may be created here.
     boolean isFree() throws IOException {
         if (!Files.exists(path)) {
             return true;

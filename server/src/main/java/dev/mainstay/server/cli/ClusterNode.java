@@ -42,12 +42,12 @@ final class ClusterNode {
         return MemberAddresses.join(config.advertise().host(), config.advertise().grpcPort());
     }
 
-    /// The caller closes it.
+    /// Connects to the node's admin service. The caller closes it.
     RemoteAdmin admin() throws CommandFailure {
         return new RemoteAdmin(grpcAddress(), ConnectionOptions.inside(config.directory()));
     }
 
-    /// The process started last, running or not; empty after it was stopped on purpose.
+    /// Returns the process started last, running or not; empty if it was stopped on purpose.
     Optional<OsProcess> process() throws IOException {
         return OsProcess.read(folder.resolve("pid"));
     }
@@ -76,7 +76,7 @@ final class ClusterNode {
         found.get().write(folder.resolve("pid"));
     }
 
-    /// What the node says of itself now; empty when it does not answer.
+    /// Returns the node's status; empty if it does not answer.
     Optional<NodeReport> ask() {
         return NodeReport.ask(config);
     }
@@ -89,7 +89,7 @@ final class ClusterNode {
         process().orElseThrow().signal(name);
     }
 
-    /// Called when the process was ended on purpose.
+    /// Deletes the pid file, after the process was stopped on purpose.
     void forget() throws IOException {
         Files.deleteIfExists(folder.resolve("pid"));
     }
@@ -98,7 +98,7 @@ final class ClusterNode {
         ClusterFolder.delete(config.directory());
     }
 
-    /// The last line of the journal: of a node that halted, the reason.
+    /// Returns the last line of the journal, which for a halted node is the reason.
     String lastLine() throws IOException {
         var journal = folder.resolve("journal.log");
         if (!Files.exists(journal)) {

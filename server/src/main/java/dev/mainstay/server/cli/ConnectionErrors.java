@@ -8,8 +8,8 @@ import java.net.UnknownHostException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Why a node did not do what it was asked for, in words: what the transport says of a port where
-/// nobody listens, or somebody else, is "io exception".
+/// Explains a failed gRPC call to the user. gRPC itself says only "io exception" for a closed port
+/// or a wrong protocol.
 final class ConnectionErrors {
 
     private ConnectionErrors() {}

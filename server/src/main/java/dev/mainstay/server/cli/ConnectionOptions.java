@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// How a command speaks to nodes: the options are etcdctl's.
+/// The options by which a command connects and authenticates to nodes, the same as etcdctl's.
 final class ConnectionOptions {
 
     private static final long SIGN_ON_SECONDS_MAX = 15;
@@ -34,7 +34,7 @@ final class ConnectionOptions {
     private static final Metadata.Key<String> OPERATOR =
             Metadata.Key.of(OperatorKey.HEADER, Metadata.ASCII_STRING_MARSHALLER);
 
-    /// As this machine itself may.
+    /// No TLS and no credentials, which suffices on the node's own machine.
     static final ConnectionOptions PLAIN = new ConnectionOptions();
 
     @Option(
@@ -70,7 +70,7 @@ final class ConnectionOptions {
 
     private @Nullable Path directory;
 
-    /// The nodes to ask. With `--config` that is one node, whose own credentials are used.
+    /// Returns the nodes to ask. With `--config` that is one node, whose own credentials are used.
     List<String> endpoints(List<String> given) throws CommandFailure, BadConfig {
         if (config == null) {
             return given;
@@ -90,14 +90,15 @@ final class ConnectionOptions {
         return List.of(MemberAddresses.join(node.advertise().host(), node.advertise().grpcPort()));
     }
 
-    /// As whoever can read a node's data directory: only that node believes it.
+    /// Returns options that authenticate by the operator key in a data directory, which only that
+    /// node accepts.
     static ConnectionOptions inside(Path directory) {
         var access = new ConnectionOptions();
         access.directory = directory;
         return access;
     }
 
-    /// Says with each call who asks.
+    /// Returns an interceptor that adds the credentials to each call.
     ClientInterceptor identity(Channel channel, String endpoint) throws CommandFailure {
         var headers = new Metadata();
         if (directory != null) {
@@ -109,7 +110,8 @@ final class ConnectionOptions {
         return MetadataUtils.newAttachHeadersInterceptor(headers);
     }
 
-    /// Empty if the cluster does not ask this user for a password; etcdctl goes on then too.
+    /// Logs in and returns the token; empty if authentication is not enabled, which etcdctl ignores
+    /// too.
     private static Optional<String> token(Channel channel, String endpoint, String user)
             throws CommandFailure {
         int colon = user.indexOf(':');
@@ -143,7 +145,7 @@ final class ConnectionOptions {
         return new String(password);
     }
 
-    /// As a node speaks to the others.
+    /// Returns the options with which a node connects to other nodes.
     static ConnectionOptions of(NodeConfig.Security security, @Nullable String user) {
         var access = new ConnectionOptions();
         access.user = user;

@@ -9,7 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// Keeps a second process off a folder. The operating system frees it with the process.
+/// Keeps a second process out of a folder. The operating system releases the lock when the process
+/// ends.
 final class DirectoryLock implements AutoCloseable {
 
     static final String FILE = "lock";
@@ -20,7 +21,7 @@ final class DirectoryLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /// Makes the folder if it is missing.
+    /// Takes the lock, and creates the folder if it is missing.
     static DirectoryLock take(Path directory) throws CommandFailure, IOException {
         PrivateFiles.createFolder(directory);
         requireOwn(directory);
@@ -38,7 +39,7 @@ final class DirectoryLock implements AutoCloseable {
         return new DirectoryLock(channel);
     }
 
-    /// What root writes there first, its owner could not read later.
+    /// Refuses root in another user's folder, because the owner could not read the files later.
     private static void requireOwn(Path directory) throws CommandFailure, IOException {
         var user = System.getProperty("user.name", "");
         var owner = Files.getOwner(directory).getName();

@@ -5,7 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/// Why a file could not be used, in words: Java's own messages for these are only the path.
+/// Explains file errors to the user: Java's own messages for these are only the path.
 final class FileErrors {
 
     private FileErrors() {}

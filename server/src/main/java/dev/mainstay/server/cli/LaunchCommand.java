@@ -15,16 +15,16 @@ record LaunchCommand(List<String> words) {
         words = List.copyOf(words);
     }
 
-    /// The Java of this process, with the options of the file `bin/jvm.options`, then those of
-    /// `MAINSTAY_JAVA_OPTS`, which therefore win.
+    /// Returns the command for this process's Java, with the options of `bin/jvm.options` and then
+    /// those of `MAINSTAY_JAVA_OPTS`, which therefore win.
     static LaunchCommand ofThisProcess() throws CommandFailure {
         var home = System.getProperty("mainstay.home");
         if (home == null) {
             throw new CommandFailure("start it as bin/mainstay");
         }
         var words = new ArrayList<String>();
-        // A session of its own: neither the terminal's hang-up nor its Ctrl-C reaches the node. It
-        // replaces itself by the command, so the process id stays.
+        // A new session, so that the terminal's hang-up and Ctrl-C do not reach the node. `setsid`
+        // execs the command, so the process id stays the same.
         if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
             words.add("/usr/bin/setsid");
         }
@@ -49,7 +49,7 @@ record LaunchCommand(List<String> words) {
                 : List.of(options.strip().split("\\s+", -1));
     }
 
-    /// Starts the process; it outlives this one. What it prints is added to the journal.
+    /// Starts the process, which outlives this one. Its output is appended to the journal.
     Process run(Path journal, String... arguments) throws IOException {
         var command = new ArrayList<>(words);
         command.addAll(List.of(arguments));

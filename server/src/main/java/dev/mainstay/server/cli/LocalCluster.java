@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster of processes on this machine, and what can be done with it.
+/// Starts, stops and repairs a cluster of processes on this machine.
 final class LocalCluster {
 
     private static final Duration READY = Duration.ofSeconds(60);
@@ -31,9 +31,9 @@ final class LocalCluster {
         this.launch = launch;
     }
 
-    /// What `cluster start` was asked for; null = not said.
+    /// The options of `cluster start`; null if not given.
     ///
-    /// @param backup what a new cluster begins with
+    /// @param backup the data with which a new cluster begins
     record Wish(
             @Nullable Integer nodes,
             @Nullable Integer basePort,
@@ -44,8 +44,8 @@ final class LocalCluster {
         }
     }
 
-    /// Makes the cluster if there is none, starts the nodes that do not run, and returns when there
-    /// is a leader and every node has answered or died.
+    /// Creates the cluster if there is none, starts the nodes that are not running, and returns
+    /// when there is a leader and every node has answered or died.
     int start(Wish wish)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         long begin = System.nanoTime();
@@ -62,7 +62,7 @@ final class LocalCluster {
                 change(wish);
             }
             var started = idle();
-            // A large backup takes longer than nodes may.
+            // The timeout starts only now, because restoring a large backup takes longer.
             long deadline = System.nanoTime() + READY.toNanos();
             for (var node : started) {
                 node.start();
@@ -71,7 +71,7 @@ final class LocalCluster {
         }
     }
 
-    /// The nodes to start. One that the group has removed would only say so and end.
+    /// Returns the nodes to start. A node that was removed from the group would only exit again.
     private List<ClusterNode> idle() throws CommandFailure, BadConfig, IOException {
         var idle = new ArrayList<ClusterNode>();
         var nodes = nodes();
@@ -120,8 +120,9 @@ final class LocalCluster {
         }
     }
 
-    /// Before anything is written: with a bad file no command could read the cluster any more. And
-    /// the members know each other by their addresses.
+    /// Validates changed settings before anything is written, because no command could read the
+    /// cluster with an invalid file. Addresses must not change, because the members know each other
+    /// by them.
     private void checkChange(ClusterFolder.Description before, ClusterFolder.Description after)
             throws CommandFailure, BadConfig {
         for (int k = 0; k < after.nodes(); k++) {
@@ -135,7 +136,7 @@ final class LocalCluster {
         }
     }
 
-    /// Null if that configuration is not valid any more: the change may be what mends it.
+    /// Returns null if the old configuration is no longer valid: the change may be its fix.
     private NodeConfig.@Nullable Advertise advertised(
             ClusterFolder.Description description, int k) {
         try {
@@ -145,7 +146,7 @@ final class LocalCluster {
         }
     }
 
-    /// A node reads its settings when it starts.
+    /// Tells the user which nodes need a restart, because settings are read only at startup.
     private void sayWhoRunsOn() throws CommandFailure, BadConfig, IOException {
         var nodes = nodes();
         for (int k = 0; k < nodes.size(); k++) {
@@ -157,8 +158,8 @@ final class LocalCluster {
         }
     }
 
-    /// Waits for the nodes just started. Some may die: as long as the others have a leader the
-    /// cluster is up, but the exit code says that it is not whole.
+    /// Waits for the nodes just started. Some may die: the cluster is up as long as the others have
+    /// a leader, but the exit code is then 1.
     private int await(List<ClusterNode> started, long begin, long deadline)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         var waiting = new ArrayList<>(started);
@@ -207,7 +208,7 @@ final class LocalCluster {
         }
     }
 
-    /// Name of the node that leads and serves, or "".
+    /// Returns the name of the node that leads and serves, or "".
     private String leader() throws CommandFailure, BadConfig, IOException {
         for (var node : nodes()) {
             if (node.state() == OsProcess.State.RUNNING) {
@@ -262,13 +263,13 @@ final class LocalCluster {
         return stop(nodes());
     }
 
-    /// SIGTERM to all, then patience, then SIGKILL.
+    /// Sends SIGTERM to all nodes, and SIGKILL to those that still run after the timeout.
     int stop(List<ClusterNode> nodes) throws CommandFailure, IOException, InterruptedException {
         for (var node : nodes) {
             var process = node.process();
             if (process.isPresent()) {
                 process.get().signal("TERM");
-                // A paused process only hears it once it runs again.
+                // A paused process handles the signal only once it continues.
                 process.get().signal("CONT");
             }
         }
@@ -325,8 +326,8 @@ final class LocalCluster {
     }
 
     /// Brings the node back as a new member with an empty disk. Its old member is removed before
-    /// anything is erased: should the others be unable to do that, nothing is lost, and the command
-    /// can be given again at any point.
+    /// anything is erased, so nothing is lost if the removal fails, and the command can be repeated
+    /// at any point.
     int replace(ClusterNode node)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         long begin = System.nanoTime();
@@ -345,7 +346,7 @@ final class LocalCluster {
         return 0;
     }
 
-    /// Erases the node, which does not run, and has it join the cluster behind `remote`.
+    /// Erases a stopped node, and makes it join the cluster behind `remote`.
     Member beginAnew(ClusterNode node, RemoteAdmin remote)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         node.erase();
@@ -392,8 +393,9 @@ final class LocalCluster {
         requireMajority(node.name(), members(running), names);
     }
 
-    /// Else the cluster would stop serving, and could not remove the member either. A node that
-    /// runs without taking part, as a replacement that was cut off leaves it, does not count.
+    /// Refuses unless a majority of the members runs without this one; otherwise the cluster would
+    /// stop serving, and could not remove the member either. A running node that is not a member,
+    /// as after an interrupted replacement, does not count.
     static void requireMajority(String without, Set<String> members, Set<String> running)
             throws CommandFailure {
         long count = running.stream().filter(members::contains).count();
@@ -404,8 +406,8 @@ final class LocalCluster {
         }
     }
 
-    /// Names of those that take part, as the first that answers knows them; all nodes of the
-    /// folder, also those that were removed for good, when none answers.
+    /// Returns the members' names according to the first node that answers. If none answers,
+    /// returns all nodes of the folder, including removed ones.
     private Set<String> members(List<ClusterNode> asked) throws CommandFailure, BadConfig {
         for (var node : asked) {
             try (var remote = node.admin()) {
@@ -413,7 +415,7 @@ final class LocalCluster {
                 if (!names.isEmpty()) {
                     return names;
                 }
-                // It has not been taken in yet, and knows nobody.
+                // This node has not been added yet, and knows no members.
             } catch (CommandFailure e) {
                 // The next one may answer.
             }
@@ -421,7 +423,8 @@ final class LocalCluster {
         return nodes().stream().map(ClusterNode::name).collect(Collectors.toSet());
     }
 
-    /// The others may need an election first, when the node was their leader.
+    /// Waits for a leader among the other nodes, which need an election if `except` was their
+    /// leader.
     private ClusterNode awaitLeader(ClusterNode except)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         long begin = System.nanoTime();

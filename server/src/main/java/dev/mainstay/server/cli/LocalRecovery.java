@@ -4,7 +4,7 @@ import dev.mainstay.server.config.BadConfig;
 import java.io.IOException;
 import java.util.List;
 
-/// Brings back a local cluster of which only one node's data are left.
+/// Recovers a local cluster of which only one node's data is left.
 final class LocalRecovery {
 
     static final String WAY_OUT =
@@ -22,8 +22,8 @@ final class LocalRecovery {
         this.starter = starter;
     }
 
-    /// The others are erased only once the new cluster runs. Given again after it was cut off, the
-    /// command for any of them is: cluster replace.
+    /// Recovers from `survivor`. The other nodes are erased only once the new cluster runs. If the
+    /// command is interrupted after that, `cluster replace` brings each of them back.
     int recover(ClusterNode survivor, List<ClusterNode> nodes, boolean isAgreed)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         cluster.stop(nodes);

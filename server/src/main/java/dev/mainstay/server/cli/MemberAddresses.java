@@ -5,7 +5,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.NodeConfig;
 import java.security.SecureRandom;
 
-/// Makes members out of configurations, and the numbers that are never used twice.
+/// Creates members from configurations, generates their unique numbers, and parses addresses.
 public final class MemberAddresses {
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -35,14 +35,14 @@ public final class MemberAddresses {
         return host.contains(":") ? "[" + host + "]:" + port : host + ":" + port;
     }
 
-    /// Whether `address`, a host and a port, leads to the host itself by its looks.
+    /// Returns whether a `host:port` looks like a loopback address, without resolving it.
     static boolean isLoopback(String address) {
         return address.startsWith("127.")
                 || address.startsWith("localhost:")
                 || address.startsWith("[::1]:");
     }
 
-    /// `host:port` of what users of etcd write as a URL.
+    /// Returns the `host:port` of an endpoint, which etcd's users may write as a URL.
     static String endpoint(String text) throws CommandFailure {
         var address = text.replaceFirst("^https?://", "").replaceFirst("/$", "");
         if (!address.matches("[^/\\s]+:[0-9]{1,5}")

@@ -13,19 +13,19 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the free folder of a local cluster that is about to start for the first time.
+/// Creates the files of a new local cluster in an empty folder.
 final class NewCluster {
 
     private final ClusterFolder folder;
     private final NodeStarter starter;
     private final ClusterFolder.Description description;
 
-    /// One per node, as the members.
+    /// One per node, like `members`.
     private final List<NodeConfig> configs = new ArrayList<>();
 
     private final List<Member> members = new ArrayList<>();
 
-    /// Nothing is written before everything is checked: a refused start leaves no trace.
+    /// Validates the options. Nothing is written yet, so a refused start leaves no trace.
     NewCluster(ClusterFolder folder, NodeStarter starter, LocalCluster.Wish wish)
             throws CommandFailure, BadConfig, IOException {
         this.folder = folder;
@@ -70,7 +70,7 @@ final class NewCluster {
         }
     }
 
-    /// @param backup what it begins with; null = nothing
+    /// @param backup the data to begin with; null for none
     void write(@Nullable Path backup) throws StartRefused, IOException {
         if (backup != null) {
             var _ = BackupSource.check(backup);
@@ -98,7 +98,7 @@ final class NewCluster {
         }
     }
 
-    /// All but the lock, which this process holds.
+    /// Deletes everything but the lock file, which this process holds.
     private void clear() throws IOException {
         try (var files = Files.list(folder.path())) {
             for (var file : files.filter(f -> !f.endsWith(DirectoryLock.FILE)).toList()) {

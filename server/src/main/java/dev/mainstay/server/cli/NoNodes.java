@@ -4,7 +4,7 @@ import dev.mainstay.consensus.MemberId;
 import dev.mainstay.server.config.NodeConfig;
 import java.nio.file.Path;
 
-/// Starts nothing: for commands that are only described, not run.
+/// A [NodeStarter] that starts nothing, for commands that are only described and not run.
 final class NoNodes implements NodeStarter {
 
     @Override

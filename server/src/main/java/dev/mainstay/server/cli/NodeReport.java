@@ -12,12 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 
-/// What a node says of itself on its HTTP port.
+/// The status that a node reports on its HTTP port.
 ///
-/// @param leader name of the leader, "" when it knows none
-/// @param isReady it may be given work: a leader that serves, or a follower that has caught up
-/// @param lag log entries that it knows to be committed and has not applied
-/// @param isDiskFull it refuses writes that need space
+/// @param leader the leader's name; "" if it knows none
+/// @param isReady whether it is a serving leader, or a follower that has caught up
+/// @param lag the log entries that it knows to be committed and has not applied
+/// @param isDiskFull whether it refuses writes that need space
 record NodeReport(
         String role,
         String leader,
@@ -37,8 +37,8 @@ record NodeReport(
                 .formatted(name);
     }
 
-    /// Plain sockets: for one small answer, a client library would cost more than all the rest of
-    /// the command.
+    /// Fetches `/patroni` over a plain socket: loading an HTTP client would take longer than the
+    /// rest of the command.
     static Optional<NodeReport> ask(NodeConfig config) {
         var listenHost = config.listen().host();
         var host = WILDCARDS.contains(listenHost) ? "localhost" : listenHost;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// What `cluster status` prints: a line per node of this machine, then what an operator must know.
+/// The output of `cluster status`: one line per local node, then warnings for the operator.
 final class NodeTable {
 
     private final List<ClusterNode> nodes;
@@ -14,7 +14,7 @@ final class NodeTable {
     private final List<String> remarks = new ArrayList<>();
     private boolean isLed;
 
-    /// Nodes that do not run, and those of them that were stopped on purpose.
+    /// The nodes that are not running, and how many of them were stopped on purpose.
     private int down;
 
     private int stopped;
@@ -24,7 +24,7 @@ final class NodeTable {
         this.nodes = List.copyOf(nodes);
     }
 
-    /// Returns the exit code of [StatusCommand].
+    /// Prints the table, and returns the same exit code as [StatusCommand].
     int print() throws CommandFailure, IOException {
         for (var node : nodes) {
             add(node);

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/// One process of the operating system, told from a later one with the same id by its start.
+/// A process of the operating system. Its start time distinguishes it from a later process with the
+/// same id.
 ///
 /// @param birth a text that no other process with this id has
 record OsProcess(long pid, String birth) {
 
     private static final Path BOOT = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /// What a process does at the moment.
     enum State {
         RUNNING,
         PAUSED,
@@ -49,8 +49,8 @@ record OsProcess(long pid, String birth) {
         };
     }
 
-    /// A zombie is gone, though nobody has collected its exit code. But the first thread of a dying
-    /// process can be one while others still end, and until they have, its ports are taken.
+    /// Returns whether a zombie has no other threads. The main thread of a dying process can be a
+    /// zombie while other threads are still ending, and its ports stay bound until they have.
     private boolean isLastThread() {
         return field(pid, 20).map(threads -> Integer.parseInt(threads) <= 1).orElse(true);
     }
@@ -74,8 +74,9 @@ record OsProcess(long pid, String birth) {
         }
     }
 
-    /// Start time in clock ticks since boot and the boot's id: unlike wall-clock times, these do
-    /// not move when the clock is set. Elsewhere than on Linux, the start time must do.
+    /// Returns the start time in clock ticks since boot, with the boot's id: unlike wall-clock
+    /// times, these do not change when the clock is set. Falls back to the wall-clock start time
+    /// outside Linux.
     private static Optional<String> birth(long pid) {
         var ticks = field(pid, 22);
         if (ticks.isPresent()) {
@@ -96,7 +97,7 @@ record OsProcess(long pid, String birth) {
         }
     }
 
-    /// A field of `/proc/pid/stat`, numbered from 1 as in proc(5); from 3 on.
+    /// Returns a field of `/proc/pid/stat`, numbered as in proc(5); only fields 3 and later.
     private static Optional<String> field(long pid, int number) {
         try {
             var stat = Files.readString(Path.of("/proc", String.valueOf(pid), "stat"));

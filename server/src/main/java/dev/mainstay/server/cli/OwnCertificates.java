@@ -10,15 +10,15 @@ import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import org.slf4j.LoggerFactory;
 
-/// Certificates of the cluster's own authority, for nodes that are given none.
+/// Gets certificates from the cluster's own authority for nodes that have none configured.
 final class OwnCertificates {
 
     private OwnCertificates() {}
 
-    /// Makes the authority of a new cluster if other machines reach it.
+    /// Creates the authority of a new cluster, if other machines can reach the node.
     ///
-    /// @param isWanted also if they do not
-    /// @return whether it has made one
+    /// @param isWanted create it even if they cannot
+    /// @return whether one was created
     static boolean found(NodeConfig config, boolean isWanted) throws IOException {
         boolean isGiven = config.security().certificate() != null;
         boolean isThere = CertificateAuthority.open(config.directory()).hasKeys();
@@ -31,7 +31,7 @@ final class OwnCertificates {
         return false;
     }
 
-    /// Has a member vouch for this node, unless it has done so.
+    /// Requests a certificate for this node from a member, unless it already has one.
     static void fetch(NodeConfig config, String endpoint, String token)
             throws CommandFailure, IOException {
         if (config.security().certificate() != null) {
@@ -64,7 +64,7 @@ final class OwnCertificates {
         }
     }
 
-    /// The node's configuration with its certificate, if there is an authority.
+    /// Returns the node's configuration with its certificate, if there is an authority.
     static NodeConfig use(NodeConfig config) throws IOException {
         if (config.security().certificate() != null
                 || !CertificateAuthority.isIn(config.directory())) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/// Looks whether a node's ports are free, before anything is started that would fail less clearly.
+/// Checks that a node's ports are free, to give a clear error before anything is started.
 final class PortCheck {
 
     private static final int BASES_TRIED = 20;
@@ -16,12 +16,13 @@ final class PortCheck {
 
     private PortCheck() {}
 
-    /// The configuration that a node of the new cluster would have.
+    /// Returns the configuration that a node of the new cluster would have.
     interface Plan {
         NodeConfig node(int basePort, int number) throws BadConfig;
     }
 
-    /// A base port near `taken` with which the cluster could start; 0 if none is found soon.
+    /// Returns a base port near `taken` with which the cluster could start; 0 if none is found
+    /// soon.
     static int freeBase(int taken, int nodes, Plan plan) throws BadConfig {
         for (int step = 1; step <= BASES_TRIED; step++) {
             int base = taken + step * BASE_DISTANCE;

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// The way out of a lost majority, on the node that is left.
+/// Recovers from a lost majority, on the surviving node.
 @Command(
         name = "recover",
         mixinStandardHelpOptions = true,
@@ -66,7 +66,7 @@ final class RecoverCommand implements Callable<Integer> {
         return 0;
     }
 
-    /// False if the operator did not agree: then nothing has changed.
+    /// Returns false, with nothing changed, if the operator declined.
     static boolean recover(NodeStarter starter, NodeConfig config, long group, boolean isAgreed)
             throws CommandFailure, StartRefused, IOException {
         var self = MemberAddresses.newMember(config);
@@ -79,7 +79,7 @@ final class RecoverCommand implements Callable<Integer> {
                                 explain(config.name(), survivor);
                                 return isAgreed || isConfirmed();
                             });
-            // The keys to let others in may be gone with who had them.
+            // The authority's keys may have been lost with the other members.
             if (isDone
                     && CertificateAuthority.isIn(config.directory())
                     && OwnCertificates.found(config, true)) {

@@ -32,17 +32,17 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The admin service of a running node. Blocking; the caller closes it.
+/// A client of a running node's admin service. Blocking; the caller closes it.
 final class RemoteAdmin implements AutoCloseable {
 
     private static final long ANSWER_SECONDS_MAX = 5;
     private static final int ATTEMPTS_MAX = 4;
     private static final long CHANGE_SECONDS_MAX = 120;
 
-    /// A member is added once it has all of the state, however much that is.
+    /// Adding a member waits until it has the whole state, however large that is.
     private static final long ADD_SECONDS_MAX = 86_400;
 
-    /// What passes by itself: no leader now, or another change under way.
+    /// Transient errors, such as no leader or another change in progress.
     private static final Set<Status.Code> PASSING =
             Set.of(
                     Status.Code.UNAVAILABLE,
@@ -55,7 +55,7 @@ final class RemoteAdmin implements AutoCloseable {
 
     private final String endpoint;
 
-    /// What was said last of it in the journal.
+    /// The reason for waiting that was logged last.
     private String waitsFor = "";
 
     private boolean hasAnswered;
@@ -84,7 +84,7 @@ final class RemoteAdmin implements AutoCloseable {
         return members(1);
     }
 
-    /// Names of the members whose disks are nearly full; none if that cannot be told now.
+    /// Returns the names of the members whose disks are nearly full; none if the call fails.
     List<String> nearlyFull(MembersResponse members) {
         try {
             var alarms =
@@ -104,7 +104,8 @@ final class RemoteAdmin implements AutoCloseable {
         }
     }
 
-    /// The cluster it belongs to, if it says so soon: it may wait a second for silent members.
+    /// Returns the node's cluster id if it answers soon. The node may wait a second for silent
+    /// members.
     OptionalLong groupNow() {
         try {
             var answer = stub(3).members(MembersRequest.getDefaultInstance());
@@ -114,8 +115,8 @@ final class RemoteAdmin implements AutoCloseable {
         }
     }
 
-    /// A node that is there but busy is asked again, and so is one whose connection has broken
-    /// since it answered. One that never was there is no use waiting for.
+    /// Lists the members. Retries if the node is busy, or if its connection broke after an earlier
+    /// answer, but not if it was never reachable.
     private MembersResponse members(int attemptsMax) throws CommandFailure {
         for (int attempt = 1; true; attempt++) {
             try {
@@ -140,8 +141,8 @@ final class RemoteAdmin implements AutoCloseable {
         return members(ATTEMPTS_MAX).getClusterId();
     }
 
-    /// The number under which a member was announced whose peer URL names `raftAddress`. A strict
-    /// read: what was announced through another node a moment ago must be found.
+    /// Returns the number of the announced member whose peer URL is `raftAddress`. The read is
+    /// strict, to find an announcement that was just made through another node.
     OptionalLong announced(String raftAddress) throws CommandFailure, InterruptedException {
         var request = MemberListRequest.newBuilder().setLinearizable(true).build();
         var list = whenItPasses(() -> cluster().memberList(request));
@@ -152,8 +153,8 @@ final class RemoteAdmin implements AutoCloseable {
                 .findFirst();
     }
 
-    /// The group would refuse a second member with the same address, but only after this one has
-    /// begun.
+    /// Fails if a member has this address. The group would refuse it too, but only after this node
+    /// has started.
     void requireUnused(String raftAddress) throws CommandFailure {
         for (var member : members(ATTEMPTS_MAX).getMembersList()) {
             if (!member.getPending() && member.getRaftAddress().equals(raftAddress)) {
@@ -176,7 +177,7 @@ final class RemoteAdmin implements AutoCloseable {
         T ask();
     }
 
-    /// Asks again while there is no leader.
+    /// Runs a call, and retries it after transient errors.
     private <T> T whenItPasses(Asking<T> asking) throws CommandFailure, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
         while (true) {
@@ -201,18 +202,18 @@ final class RemoteAdmin implements AutoCloseable {
         Thread.sleep(Duration.ofMillis(500));
     }
 
-    /// Makes `add` a voter. Repeatable: a member that is there already is left alone.
+    /// Adds a member. Idempotent: an existing member is left alone.
     void add(Member add) throws CommandFailure, InterruptedException {
         add(add, () -> true);
     }
 
-    /// @param isWorthIt throws what keeps it from becoming one; asked before each attempt
+    /// @param precondition checked before each attempt; throws if the member can no longer join
     void add(Member add, Condition isWorthIt) throws CommandFailure, InterruptedException {
         var request = ChangeMembersRequest.newBuilder().setAdd(newMember(add)).build();
         change(request, () -> isWorthIt.holds() && !has(add.id().number()), ADD_SECONDS_MAX);
     }
 
-    /// Removes whoever takes part under this name, also what earlier attempts have left.
+    /// Removes all members of this name, including those left by earlier attempts.
     void remove(String name) throws CommandFailure, InterruptedException {
         var request = ChangeMembersRequest.newBuilder().setRemove(name).build();
         while (has(name)) {
@@ -239,7 +240,7 @@ final class RemoteAdmin implements AutoCloseable {
         }
     }
 
-    /// Names of the members that take part.
+    /// Returns the names of the members that have joined.
     Set<String> names() throws CommandFailure {
         return members(ATTEMPTS_MAX).getMembersList().stream()
                 .filter(m -> !m.getPending())
@@ -251,7 +252,7 @@ final class RemoteAdmin implements AutoCloseable {
         return names().contains(name);
     }
 
-    /// Whether that node itself counts `member` among those that take part.
+    /// Returns whether the remote node lists `member` as joined.
     boolean knows(MemberId member) {
         try {
             return has(member.number());
@@ -291,12 +292,12 @@ final class RemoteAdmin implements AutoCloseable {
         return new CommandFailure(ConnectionErrors.of(endpoint, e));
     }
 
-    /// Takes what a backup consists of.
+    /// Receives the bytes of a backup.
     interface Bytes {
         void take(ByteBuffer bytes, long remaining) throws IOException;
     }
 
-    /// However long it takes.
+    /// Downloads a backup, without a timeout.
     void backup(Bytes bytes) throws CommandFailure, IOException {
         try {
             var answers = BackupService.ask(channel);
@@ -309,7 +310,7 @@ final class RemoteAdmin implements AutoCloseable {
         }
     }
 
-    /// Its address.
+    /// Returns the endpoint.
     @Override
     public String toString() {
         return endpoint;

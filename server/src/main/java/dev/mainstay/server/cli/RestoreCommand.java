@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes a new cluster out of a backup.
+/// Creates a new cluster from a backup.
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,

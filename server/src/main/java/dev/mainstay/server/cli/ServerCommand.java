@@ -120,8 +120,8 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     private void run(NodeConfig config) throws CommandFailure, IOException, InterruptedException {
-        // Left in whatever starts the node at boot, it would make a second cluster on the day when
-        // the volume is not mounted.
+        // If `--init` stayed in a boot script, it would create a second cluster on the day that the
+        // volume is not mounted.
         if (isFirst && Identity.groupOf(config.directory()).isPresent()) {
             throw new CommandFailure(
                     config.directory() + " has its data already: --init is for the first start");
@@ -136,8 +136,8 @@ final class ServerCommand implements Callable<Integer> {
         start(config);
     }
 
-    /// The order matters: the others count on a member's log from the moment they add it, so it
-    /// must be listening by then.
+    /// Starts the node, and only then adds it: the others count on a member's log from the moment
+    /// they add it, so it must already be listening.
     private void runJoining(NodeConfig config, String endpoint)
             throws CommandFailure, IOException, InterruptedException {
         try (var remote =
@@ -170,7 +170,8 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /// As far as the other node answers: a member may start before it.
+    /// Fails if the other node belongs to another cluster. Passes if it does not answer, because a
+    /// member may start before it.
     static void requireSameGroup(NodeConfig config, RemoteAdmin remote)
             throws CommandFailure, IOException {
         var own = Identity.groupOf(config.directory());
@@ -185,7 +186,8 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /// The node that was asked may be gone before it answers: then this one's own word counts.
+    /// Waits until this node sees itself as a member, because the node that was asked may have died
+    /// before it answered.
     private static void awaitAdded(NodeConfig config, Member self, CommandFailure why)
             throws CommandFailure, InterruptedException {
         long deadline = System.nanoTime() + ADDED_MAX.toNanos();
@@ -200,7 +202,7 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /// The id that waits for a node with this Raft address (etcd's MemberAdd), or a new one.
+    /// Returns the id announced for this Raft address (etcd's MemberAdd), or a new one.
     static MemberId joining(NodeConfig config, RemoteAdmin remote)
             throws CommandFailure, InterruptedException {
         var self = MemberAddresses.newMember(config);
@@ -213,8 +215,8 @@ final class ServerCommand implements Callable<Integer> {
         return self.id();
     }
 
-    /// A start that failed half-way leaves threads that would keep the process alive, so it is
-    /// ended here, whatever the reason.
+    /// Starts the node, and ends the process on any failure: a half-started node leaves threads
+    /// that would keep it alive.
     private MemberId start(NodeConfig config) throws InterruptedException {
         try {
             return starter.start(config);
@@ -227,8 +229,8 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /// Takes all rights from others on a data directory that somebody has made beforehand. A folder
-    /// with other contents is left alone: its name may be a mistake.
+    /// Makes a data directory that was created beforehand private (mode 0700). A folder with
+    /// foreign contents is left alone, because its path may be a mistake.
     static void closeToOthers(NodeConfig config) throws IOException {
         var directory = config.directory();
         if (!isNew(config) && Identity.groupOf(directory).isEmpty()) {
@@ -242,8 +244,8 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /// Whether the data directory has never been used. A first start that was cut off may have left
-    /// the lock's file and half a permission, and a file system has a directory of its own.
+    /// Returns whether the data directory has never been used. Ignores what an interrupted first
+    /// start leaves behind, and `lost+found`.
     static boolean isNew(NodeConfig config) throws IOException {
         try (var files = Files.list(config.directory())) {
             return files.allMatch(f -> NOTHING.contains(f.getFileName().toString()));

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Prints what can be set.
+/// Prints all configuration settings.
 @Command(
         name = "settings",
         mixinStandardHelpOptions = true,

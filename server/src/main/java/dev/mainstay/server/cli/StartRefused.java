@@ -1,7 +1,6 @@
 package dev.mainstay.server.cli;
 
-/// A node will not start, for a reason that its operator can do something about; the message is one
-/// line.
+/// A node refuses to start, for a reason that its operator can fix. The message is one line.
 public final class StartRefused extends Exception {
 
     private static final long serialVersionUID = 1;

@@ -32,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
             description = "gRPC addresses of nodes. The first that answers is used.")
     private List<String> endpoints = List.of();
 
-    /// The cluster serves, but somebody must look at it. Exit code 2 is a mistyped command.
+    /// The cluster serves, but needs attention. Exit code 2 is a usage error.
     static final int DEGRADED = 3;
 
     @Mixin private ConnectionOptions access = new ConnectionOptions();
@@ -42,7 +42,7 @@ final class StatusCommand implements Callable<Integer> {
                 + " their data are lost for good: mainstay recover, on the survivor with the newest"
                 + " data.";
 
-    /// What the first node that answers says.
+    /// The response of the first node that answers.
     private record Answer(MembersResponse members, List<String> nearlyFull) {}
 
     @Override

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Prints what lets a new host join the cluster of a node of this machine.
+/// Prints a token with which a new host can join the cluster of a local node.
 @Command(
         name = "token",
         mixinStandardHelpOptions = true,

@@ -9,7 +9,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// What was wrong with a command line, in words that help to correct it.
+/// Explains a wrong command line, with suggestions.
 final class UsageErrors {
 
     private UsageErrors() {}
@@ -25,7 +25,7 @@ final class UsageErrors {
                 : text.replaceFirst("^Error: ", "");
     }
 
-    /// @param word what `command` does not know
+    /// @param word the argument that `command` does not know
     static String unknown(CommandLine command, String word) {
         if (word.startsWith("-")) {
             var options = command.getCommandSpec().optionsMap().keySet();

@@ -5,7 +5,7 @@ import picocli.CommandLine;
 /// The version that `--version` prints: that of the jar.
 public final class VersionProvider implements CommandLine.IVersionProvider {
 
-    /// The version, or `unpackaged` when run from class files.
+    /// Returns the version, or `unpackaged` when run from class files.
     public static String text() {
         var version = VersionProvider.class.getPackage().getImplementationVersion();
         return version == null ? "unpackaged" : version;

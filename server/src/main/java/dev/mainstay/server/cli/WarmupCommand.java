@@ -18,8 +18,8 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Starts a cluster of its own in this process and a new folder, uses it for a while, and ends: the
-/// run from which the build makes the class cache for all later starts.
+/// Runs a temporary cluster in this process, uses it for a while, and exits. The build creates the
+/// class cache for all later starts from this training run.
 @Command(name = "warmup", hidden = true, description = "Used by the build.")
 final class WarmupCommand implements Callable<Integer> {
 

@@ -25,8 +25,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What clients mostly do, for a while: writes, reads and transactions, many at a time, through
-/// every node.
+/// The etcd load of the training run: concurrent writes, reads and transactions through every node.
 final class WarmupLoad {
 
     private static final int CLIENTS_PER_NODE = 32;
@@ -40,7 +39,7 @@ final class WarmupLoad {
         this.endpoints = endpoints;
     }
 
-    /// How many calls were answered.
+    /// Runs the load, and returns how many rounds succeeded.
     long run(Duration time) {
         var channels =
                 endpoints.stream()
@@ -81,7 +80,8 @@ final class WarmupLoad {
         }
     }
 
-    /// What Kubernetes asks first of a new node: a watch, a lease, lists by pages.
+    /// Makes the calls that Kubernetes sends first to a new node: a watch, a lease, and paged
+    /// lists.
     private static void useOtherCalls(ManagedChannel channel) {
         var prefix = ByteString.copyFromUtf8("warmup/");
         var end = ByteString.copyFromUtf8("warmup0");
@@ -105,7 +105,7 @@ final class WarmupLoad {
             var _ = kv.range(page.setCountOnly(true).build());
             var _ = leases.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
         } catch (StatusRuntimeException _) {
-            // The cache lacks some classes then.
+            // The cache then merely lacks some classes.
         }
     }
 

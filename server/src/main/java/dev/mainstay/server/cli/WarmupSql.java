@@ -9,15 +9,15 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// What a first SQL client does, over a connection of its own: a table, rows, queries, by both ways
-/// that PostgreSQL's protocol has for statements. Then the leader changes under it, so that no node
-/// loads the code for that while writers wait. Errors are ignored.
+/// The SQL load of the training run: a table, rows and queries, by the simple and the extended
+/// protocol. Then it switches the leader, so that no node has to load that code while writers wait.
+/// Errors are ignored.
 final class WarmupSql {
 
     private static final int PROTOCOL = 3 << 16;
     private static final int SECONDS_MAX = 20;
 
-    /// As a driver says it: names and values by turns.
+    /// A driver's startup parameters: names and values in turn.
     private static final List<String> STARTUP =
             List.of(
                     "user",
@@ -53,7 +53,7 @@ final class WarmupSql {
                     "EXPLAIN SELECT * FROM warmup WHERE id = 1",
                     "SHOW server_version");
 
-    /// What a leader's change brings about, for a session that goes on through it.
+    /// Statements that run through a change of leader in one session.
     private static final List<String> SWITCHOVER =
             List.of(
                     "SHOW transaction_read_only",
@@ -104,7 +104,7 @@ final class WarmupSql {
         awaitReady();
     }
 
-    /// Parse, Bind with one value as text, Describe, Execute, Sync.
+    /// Sends Parse, Bind with one text value, Describe, Execute and Sync.
     private void runPrepared(String statement, String value) throws IOException {
         send('P', "", statement, "\0\0");
         var bind = new ByteArrayOutputStream();
@@ -120,7 +120,7 @@ final class WarmupSql {
         awaitReady();
     }
 
-    /// With a 0 between the texts.
+    /// Sends a message of texts separated by zero bytes.
     private void send(char kind, String... texts) throws IOException {
         send(kind, String.join("\0", texts).getBytes(StandardCharsets.UTF_8));
     }

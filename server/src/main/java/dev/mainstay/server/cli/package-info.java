@@ -1,7 +1,17 @@
-/// The command line: runs a node, and starts, stops and watches clusters of local processes.
+/// The command line: runs a node, and starts, stops and inspects clusters of local processes. Start
+/// at [Cli].
 ///
-/// Runs on the main thread of its own process. It never links a node's classes: what starts a node
-/// is handed in as a [NodeStarter], and a running node is only talked to over its ports.
+/// - One node: [ServerCommand], [OwnCertificates], [DirectoryLock], [PortCheck].
+/// - Operating a cluster: [StatusCommand], [BackupCommand], [RestoreCommand], [RecoverCommand],
+///   [TokenCommand], [CertificateCommand], [SettingsCommand].
+/// - Talking to a node: [RemoteAdmin], [ConnectionOptions], [NodeReport].
+/// - Local clusters: [ClusterCommand], [LocalCluster], [ClusterFolder], [ClusterNode],
+///   [NewCluster], [LocalRecovery], [LaunchCommand], [OsProcess].
+/// - Error messages: [CommandFailure], [UsageErrors], [ConnectionErrors], [FileErrors].
+/// - The build's training run: [WarmupCommand], [WarmupLoad], [WarmupSql].
+///
+/// Runs on the main thread. It never links the node's classes: a [NodeStarter] is passed in, and a
+/// running node is reached only through its ports.
 @NullMarked
 package dev.mainstay.server.cli;
 

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Who came in, who was turned away, and who changed what others rely on: lines of the journal, by
-/// the logger `mainstay.audit`. What a client said of itself is quoted, and never a secret.
+/// Writes logins, refusals and administrative changes to the logger `mainstay.audit`. Text from a
+/// client is quoted, and secrets are never logged.
 public final class Audit {
 
     private static final Logger LOG = LoggerFactory.getLogger("mainstay.audit");
@@ -13,7 +13,7 @@ public final class Audit {
 
     private Audit() {}
 
-    /// @param door `sql`, `etcd` or `http`
+    /// @param api `sql`, `etcd` or `http`
     public static void signedOn(String door, String user, String from, String method) {
         LOG.info("signed on: user={} door={} from={} by={}", quoted(user), door, from, method);
     }
@@ -22,7 +22,7 @@ public final class Audit {
         LOG.warn("refused: user={} door={} from={} why={}", quoted(user), door, from, quoted(why));
     }
 
-    /// @param user who asks for it; null for whoever needs no name
+    /// @param user who made the change; null if the caller needed no user name
     public static void change(@Nullable String user, String from, String what) {
         LOG.info("change: {} user={} from={}", what, user == null ? "-" : quoted(user), from);
     }
@@ -31,7 +31,7 @@ public final class Audit {
         LOG.warn("left out: what follows {} lines of one kind within a minute", lines);
     }
 
-    /// Nobody writes lines of his own into the journal.
+    /// Quotes, escapes and truncates a client's text, so that it cannot forge log lines.
     public static String quoted(String said) {
         var text = new StringBuilder("\"");
         for (int i = 0; i < Math.min(said.length(), SAID_CHARS_MAX); i++) {

@@ -7,12 +7,12 @@ import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import org.jspecify.annotations.Nullable;
 
-/// The means by which a node tells who its callers are.
+/// Everything that a node uses to authenticate its callers.
 ///
 /// @param tls null without certificates
-/// @param isTlsRequired false while a cluster changes over to TLS
-/// @param operator null where no command can read the node's directory
-/// @param hostFile null where SQL's standard rules hold
+/// @param isTlsRequired false while a cluster migrates to TLS
+/// @param operator null if no command can read the node's directory
+/// @param hbaFile null if SQL's default rules apply
 public record Authenticators(
         LoginThrottle attempts,
         @Nullable Tls tls,
@@ -24,24 +24,24 @@ public record Authenticators(
         return operator != null && operator.isGiven(key);
     }
 
-    /// Whether this is another node, and surely no client.
+    /// Returns whether a certificate certainly belongs to a node, and not to a client.
     public boolean isMember(X509Certificate @Nullable [] shown) {
         return tls != null && tls.knowsMembers() && mayBeMember(shown);
     }
 
-    /// Whether a node could have this certificate. Without a separate authority for members, some
-    /// clients' certificates pass too.
+    /// Returns whether a node could have this certificate. Without a separate authority for
+    /// members, some client certificates pass too.
     public boolean mayBeMember(X509Certificate @Nullable [] shown) {
         return shown != null && tls != null && tls.isMember(shown);
     }
 
-    /// Whether nodes must show their certificates to each other.
+    /// Returns whether nodes must present certificates to each other.
     public boolean checksMembers() {
         return tls != null && isTlsRequired;
     }
 
-    /// Whether SQL lets this user in from this address without a password or a certificate. Blocks
-    /// if the [#hostFile] names hosts.
+    /// Returns whether SQL admits this user from this address without a password or a certificate.
+    /// Blocks if [#hbaFile] contains host names.
     public boolean isTrustedBySql(String user, InetAddress from, boolean isEncrypted) {
         var rules = hostFile == null ? HbaRules.STANDARD : hostFile.rules();
         // Memberships in roles are not known here, so the answer must not depend on them.

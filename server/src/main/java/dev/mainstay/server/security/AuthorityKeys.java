@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The files of an [CertificateAuthority] that all members hold: its certificates and private keys.
-/// A file of certificates has the newest authority first, then the earlier ones that are still
+/// The files of a [CertificateAuthority] that all members hold: its certificates and private keys.
+/// A certificate file lists the newest authority first, then the earlier ones that are still
 /// trusted.
 ///
 /// @param folder `tls` in the data directory
@@ -17,7 +17,7 @@ public record AuthorityKeys(Path folder) {
     public static final String CERTIFICATES = "ca.crt";
     private static final String KEY = "ca.key";
 
-    /// In the order of writing. The last file says that all others are there and belong to it.
+    /// In the order of writing. The last file proves that all others exist and match it.
     private static final List<String> FILES =
             List.of(CERTIFICATES, "clients.crt", "clients.key", KEY);
 
@@ -29,13 +29,13 @@ public record AuthorityKeys(Path folder) {
         return Files.readString(folder.resolve(CERTIFICATES));
     }
 
-    /// The text of each file, by its name.
+    /// Returns the text of each file, by name.
     public Map<String, String> read() throws IOException {
         var files = new HashMap<String, String>();
         for (var name : FILES.reversed()) {
             files.put(name, Files.readString(folder.resolve(name)));
         }
-        // They do not fit if a command has replaced the authority in the meantime.
+        // Keys and certificates do not match if a command has just replaced the authority.
         for (var name : List.of("ca", "clients")) {
             var _ =
                     PemFiles.key(
@@ -48,8 +48,8 @@ public record AuthorityKeys(Path folder) {
         return files;
     }
 
-    /// Whether this member wants the keys of the authority with these certificates: it is this
-    /// member's authority and the keys are missing, or it is a successor.
+    /// Returns whether this member needs the keys of the authority with these certificates: it is
+    /// the member's authority and the keys are missing, or it is a successor.
     public boolean wants(String certificates) throws IOException {
         int place = blocks(certificates).indexOf(blocks(certificates()).getFirst());
         return place > 0 || (place == 0 && !areHere());
@@ -59,7 +59,7 @@ public record AuthorityKeys(Path folder) {
         return List.of(pem.replaceAll("\\s", "").split("-----ENDCERTIFICATE-----", -1));
     }
 
-    /// Stores what [#read] gave on another member, or a new authority.
+    /// Stores the result of [#read] on another member, or a new authority.
     public void write(Map<String, String> files) throws IOException {
         if (!files.keySet().containsAll(FILES)) {
             throw new IOException("an authority needs the files " + FILES);

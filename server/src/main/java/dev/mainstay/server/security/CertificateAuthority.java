@@ -27,12 +27,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster's own authority, in the folder `tls` of a member's data directory: it vouches for
-/// nodes and, by another key, for clients. Every member holds its private keys ([AuthorityKeys]),
-/// so every member can let others in.
+/// The cluster's own certificate authority, in the folder `tls` of a member's data directory. It
+/// signs node certificates with one key, and client certificates with another. Every member holds
+/// the private keys ([AuthorityKeys]), so every member can admit new ones.
 public final class CertificateAuthority {
 
-    /// Of the data directory.
+    /// The folder's name within the data directory.
     public static final String FOLDER = "tls";
 
     private static final Duration NODE_LIFE = Duration.ofDays(10 * 365);
@@ -42,7 +42,7 @@ public final class CertificateAuthority {
     private static final String CLIENTS = "clients";
     private static final String SELF = "node";
 
-    /// What a member says to a new one. The last makes them count.
+    /// The files that a new member receives. Writing the last one completes them.
     private static final List<String> SAID = List.of("ca.crt", "clients.crt", "node.crt");
 
     private final Path folder;
@@ -59,7 +59,7 @@ public final class CertificateAuthority {
         return new CertificateAuthority(directory.resolve(FOLDER));
     }
 
-    /// Whether this member can let others in.
+    /// Returns whether this member can issue certificates.
     public boolean hasKeys() {
         return keys().areHere();
     }
@@ -78,7 +78,7 @@ public final class CertificateAuthority {
                 certificate, PemFiles.key(folder.resolve(name + ".key"), certificate));
     }
 
-    /// Makes one for a cluster. Whom an earlier one vouched for is still trusted.
+    /// Creates a new authority. Certificates of an earlier one stay trusted.
     public static CertificateAuthority found(Path directory) throws IOException {
         var number = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         var files = new LinkedHashMap<String, String>();
@@ -103,7 +103,7 @@ public final class CertificateAuthority {
         return write(directory, files);
     }
 
-    /// Writes all or nothing where there was no folder.
+    /// Writes the files; atomically if the folder does not exist yet.
     private static CertificateAuthority write(Path directory, Map<String, String> files)
             throws IOException {
         var folder = directory.resolve(FOLDER);
@@ -124,8 +124,8 @@ public final class CertificateAuthority {
         return open(directory);
     }
 
-    /// What a new member is told, by the names of the files: a certificate for its key, and those
-    /// of whom it can trust.
+    /// Issues a certificate for a new member's key. Returns it with the CA certificates, by file
+    /// name.
     public Map<String, String> vouch(String node, String host, byte[] key) throws IOException {
         try {
             var owner = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(key));
@@ -146,7 +146,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /// Takes over what another member has said for this key.
+    /// Stores the files that another member has issued for this key.
     public static CertificateAuthority adopt(
             Path directory, Map<String, String> said, PrivateKey key) throws IOException {
         if (!said.keySet().containsAll(SAID)) {
@@ -157,13 +157,14 @@ public final class CertificateAuthority {
         SAID.forEach(name -> files.put(name, said.get(name)));
         // Keys that were here belong to an earlier authority; the other members offer the newest.
         Files.deleteIfExists(directory.resolve(FOLDER).resolve(NODES + ".key"));
-        // Whoever finds the key without it asks again.
+        // Delete the certificate first: after a crash, a key without a certificate is requested
+        // again.
         Files.deleteIfExists(directory.resolve(FOLDER).resolve(SELF + ".crt"));
         return write(directory, files);
     }
 
-    /// Whether the node has a certificate of this authority for the name under which others reach
-    /// it.
+    /// Returns whether the node has a certificate of this authority for `host`, with at least half
+    /// of its lifetime left.
     public boolean isCertified(String host) throws IOException {
         var certificate = folder.resolve(SELF + ".crt");
         if (!Files.exists(certificate)) {
@@ -185,14 +186,14 @@ public final class CertificateAuthority {
         }
     }
 
-    /// What the node shows, and whom it trusts. Without the authority's keys that is what it was
-    /// given.
+    /// Returns the node's TLS files, after issuing its certificate if needed. Without the
+    /// authority's keys, the node must already have one.
     public Tls.Pems certify(String node, String host) throws IOException {
         var certificate = folder.resolve(SELF + ".crt");
         var key = folder.resolve(SELF + ".key");
         if (hasKeys() && !isCertified(host)) {
             var keys = newKeys();
-            // Whoever finds only one of them makes both anew.
+            // Delete the certificate first: after a crash, a key without a certificate is replaced.
             Files.deleteIfExists(certificate);
             PrivateFiles.replace(key, PemFiles.text(keys.getPrivate()));
             var said = vouch(node, host, keys.getPublic().getEncoded());
@@ -209,7 +210,7 @@ public final class CertificateAuthority {
         return files();
     }
 
-    /// Where the node's certificate and those that it trusts lie. Writes nothing.
+    /// Returns the paths of the node's TLS files. Writes nothing.
     public Tls.Pems files() {
         return new Tls.Pems(
                 folder.resolve(SELF + ".crt"),
@@ -231,7 +232,7 @@ public final class CertificateAuthority {
                 + PemFiles.text(nodes.certificate());
     }
 
-    /// As certificates give addresses back.
+    /// Returns a host in the form in which certificates report addresses.
     private static String written(String host) {
         try {
             return InetAddress.ofLiteral(host).getHostAddress();
@@ -253,7 +254,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /// Writes a client's certificate and key into a folder, and those of whom it can trust.
+    /// Issues a client certificate, and writes it into a folder with its key and `ca.crt`.
     public void admit(String client, Path into) throws IOException {
         try {
             var made = issuer(CLIENTS).issueClient(client, CLIENT_LIFE);
@@ -276,8 +277,8 @@ public final class CertificateAuthority {
         }
     }
 
-    /// Keeps a copy of the certificate in what [#vouch] has said, by which it can be revoked when
-    /// its host is gone.
+    /// Keeps a copy of the certificate from [#issueForNode], so that it can be revoked when its
+    /// host is gone.
     public void remember(Map<String, String> said) throws IOException {
         remember(Objects.requireNonNull(said.get(SELF + ".crt")));
     }
@@ -286,7 +287,7 @@ public final class CertificateAuthority {
         var bytes = chain.getBytes(StandardCharsets.US_ASCII);
         try {
             var issued = CertificateIssuer.parse(bytes);
-            // A host that joins says its name itself.
+            // A joining host chooses its own name, so sanitize it.
             var whose = String.valueOf(Tls.commonName(new X509Certificate[] {issued}));
             var name =
                     "%.63s.%.8s.crt".formatted(whose.replaceAll("[^\\w@.-]", "_"), serial(issued));
@@ -304,9 +305,9 @@ public final class CertificateAuthority {
         return new RevokedFolder(folder.resolve("revoked"));
     }
 
-    /// Takes back the first certificate in a file, a client's or a node's, for good.
+    /// Permanently revokes the first certificate in a file, a client's or a node's.
     ///
-    /// @return whose it is
+    /// @return its common name
     public String revoke(Path file) throws IOException {
         var revoked = PemFiles.certificates(file).getFirst();
         var own = folder.resolve(SELF + ".crt");
@@ -330,11 +331,12 @@ public final class CertificateAuthority {
         return String.valueOf(Tls.commonName(new X509Certificate[] {revoked}));
     }
 
-    /// Lets one new member in, within a time.
+    /// Creates a token that admits one new member within `life`.
     public JoinToken token(Duration life) throws IOException {
         try {
             var name = JoinToken.PREFIX + HexFormat.of().toHexDigits(System.nanoTime());
-            // After a new authority was made, this node shows the old one's until it restarts.
+            // After a rotation, this node presents the old authority's certificate until it
+            // restarts.
             var own = folder.resolve(SELF + ".crt");
             var shown =
                     Files.exists(own) ? PemFiles.certificates(own).getLast() : certificate(NODES);
@@ -344,7 +346,8 @@ public final class CertificateAuthority {
         }
     }
 
-    /// The number of the token that this is the certificate of; null if it is none of ours.
+    /// Returns the number of the token with this certificate; null if it is not a token of this
+    /// authority.
     public @Nullable String token(X509Certificate shown) throws IOException {
         var chain = new X509Certificate[] {shown};
         return JoinToken.isShown(chain) && isBy(shown, CLIENTS)

@@ -21,23 +21,22 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// What lets a new host join once: a certificate for a short time, and by what the cluster's
-/// authority is known.
+/// A token that lets a new host join once: a short-lived client certificate with its key, and a
+/// fingerprint of the cluster's authority.
 ///
-/// @param authority the hash of the certificate that vouches for nodes
+/// @param authority the hash of the CA certificate that signs node certificates
 public record JoinToken(byte[] authority, X509Certificate certificate, byte[] key) {
 
     /// How long a token for an operator is valid.
     public static final Duration LIFE = Duration.ofHours(1);
 
-    /// Of the name in the certificate; a number follows.
+    /// The prefix of the certificate's common name; a number follows.
     static final String PREFIX = "join-";
 
     private static final int HASH_BYTES = 32;
     private static final char[] NO_PASSWORD = {};
 
-    /// Whether somebody has shown a token's certificate. Such a guest may join, and do nothing
-    /// else.
+    /// Returns whether a chain is a token's certificate. Its holder may join, and do nothing else.
     public static boolean isShown(X509Certificate @Nullable [] chain) {
         var name = Tls.commonName(chain);
         return name != null && name.startsWith(PREFIX);
@@ -91,7 +90,7 @@ public record JoinToken(byte[] authority, X509Certificate certificate, byte[] ke
         }
     }
 
-    /// Takes nodes for whom the cluster's authority vouches: they send its certificate along.
+    /// Returns a trust manager for the cluster's nodes, whose chains include the CA certificate.
     public TrustManager trust() {
         return new Trust();
     }

@@ -4,8 +4,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Slows down who guesses: each failure from one address makes the next answer there wait longer,
-/// up to some seconds, until a minute has passed without. Any thread; whoever failed blocks.
+/// Slows down password guessing: each failure from an address doubles the delay of its next
+/// failure, up to about three seconds, until a minute passes without one. Any thread; a failed
+/// login blocks its thread.
 public final class LoginThrottle {
 
     private static final int ADDRESSES_MAX = 10_000;
@@ -15,7 +16,7 @@ public final class LoginThrottle {
 
     private record Failed(int times, long lastNanos) {}
 
-    /// The oldest go when there are too many. Guarded by itself.
+    /// The least recently used addresses are dropped when there are too many. Guarded by itself.
     private final Map<String, Failed> byAddress =
             new LinkedHashMap<>(16, 0.75f, true) {
 
@@ -31,7 +32,7 @@ public final class LoginThrottle {
         Audit.signedOn(door, user, from, method);
     }
 
-    /// Returns when the client may hear of it.
+    /// Audits a failed login, and sleeps until the client may be told.
     public void failed(String door, String user, String from, String why)
             throws InterruptedException {
         Audit.refused(door, user, from, why);

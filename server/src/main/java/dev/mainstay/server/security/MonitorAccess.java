@@ -2,17 +2,17 @@ package dev.mainstay.server.security;
 
 import org.jspecify.annotations.Nullable;
 
-/// Who may read figures and the state of the cluster by HTTP. May block.
+/// Decides who may read the metrics and the cluster's status by HTTP. May block.
 @FunctionalInterface
 public interface MonitorAccess {
 
     MonitorAccess ANYBODY = (_, _, _) -> true;
 
-    /// What the others are told.
+    /// The message for a caller that is refused.
     String FOR_WHOM = "for users with the role root or monitor";
 
-    /// @param authorization HTTP's header
-    /// @param operator [OperatorKey#HEADER]
+    /// @param authorization the HTTP header `Authorization`
+    /// @param operator the header [OperatorKey#HEADER]
     /// @param from the client's address
     boolean admit(@Nullable String authorization, @Nullable String operator, String from)
             throws InterruptedException;

@@ -10,11 +10,11 @@ import java.util.HexFormat;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// By what a command on this machine proves that it may do everything here: it can read the node's
-/// data directory. Made anew by each start of the node.
+/// A secret in the node's data directory. A local command that can read it has full access to the
+/// node. Each start of the node creates a new one.
 public final class OperatorKey {
 
-    /// Of a request, in gRPC as in HTTP.
+    /// The request header that carries the key, in gRPC and HTTP.
     public static final String HEADER = "mainstay-operator";
 
     private static final String FILE = "operator.key";
@@ -34,7 +34,7 @@ public final class OperatorKey {
         return new OperatorKey(key);
     }
 
-    /// What a command is to send; empty if it may not, or the node has never run.
+    /// Reads the key; empty if the caller may not, or the node has never run.
     public static Optional<String> read(Path directory) {
         try {
             return Optional.of(Files.readString(directory.resolve(FILE)));

@@ -12,8 +12,8 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Creates files with mode 0600 and folders with mode 0700. The mode is set at creation: whoever
-/// opened a file before a later chmod could go on reading it.
+/// Creates files with mode 0600 and folders with mode 0700. The mode is set at creation, because a
+/// process that opened a file before a later chmod could keep reading it.
 public final class PrivateFiles {
 
     private PrivateFiles() {}
@@ -26,7 +26,7 @@ public final class PrivateFiles {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /// Makes the folder unless it exists. Missing parents get the usual mode.
+    /// Creates the folder unless it exists. Missing parents get the usual mode.
     public static void createFolder(Path folder) throws IOException {
         var parent = folder.toAbsolutePath().getParent();
         if (parent != null && !Files.isDirectory(folder)) {
@@ -50,7 +50,7 @@ public final class PrivateFiles {
         PemFiles.giveAway(file);
     }
 
-    /// Writes the file whole or not at all.
+    /// Writes the file atomically.
     static void replace(Path file, String text) throws IOException {
         var part = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(part);

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a caller must be to use a gRPC method or an HTTP page. This is the only list: a node
+/// The privilege that each gRPC method and HTTP page requires. This is the only list: a node
 /// refuses every method and page that is missing here. The JSON gateway calls the gRPC methods.
 public enum Privilege {
     /// Health checks, and calls that check a password or a join token themselves.
@@ -15,7 +15,7 @@ public enum Privilege {
     MONITOR,
     /// Calls that reach SQL data, accounts, members or history. They are audited.
     ADMINISTRATOR,
-    /// What nodes ask each other.
+    /// Calls between nodes.
     MEMBER;
 
     /// Every service in this protobuf package is for members.
@@ -75,14 +75,14 @@ public enum Privilege {
         }
     }
 
-    /// Null if the method is not classified, and must be refused.
+    /// Returns null for a method that is not listed, and so must be refused.
     ///
-    /// @param method the full name, as `etcdserverpb.KV/Range`
+    /// @param method the full name, such as `etcdserverpb.KV/Range`
     public static @Nullable Privilege ofMethod(String method) {
         return method.startsWith(PEER_PACKAGE) ? MEMBER : METHODS.get(method);
     }
 
-    /// Null if the page is not classified, and must be refused.
+    /// Returns null for a page that is not listed, and so must be refused.
     public static @Nullable Privilege ofPage(String path) {
         return PAGES.get(path);
     }

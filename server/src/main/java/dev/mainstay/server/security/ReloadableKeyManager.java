@@ -8,7 +8,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// Keys that can be exchanged while connections use them.
+/// A key manager whose keys can be replaced while connections use it.
 final class ReloadableKeyManager extends X509ExtendedKeyManager {
 
     private volatile X509ExtendedKeyManager now;

@@ -6,12 +6,11 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Whose certificates are taken; that can change while connections ask.
+/// A trust manager that also checks revocations, and can be replaced while connections use it.
 final class ReloadableTrustManager extends X509ExtendedTrustManager {
 
     private volatile Trust now;
 
-    /// @param revoked those of whom they vouched for once
     record Trust(X509ExtendedTrustManager authorities, Revocations revoked) {}
 
     ReloadableTrustManager(Trust first) {

@@ -12,10 +12,10 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Certificates that their authorities have taken back, from PEM files of their lists.
+/// The certificate revocation lists, read from PEM files.
 record Revocations(List<X509CRL> lists) {
 
-    /// @param authorities whose lists are believed
+    /// @param authorities the issuers whose lists are accepted
     static Revocations read(Tls.Pems files, List<X509Certificate> authorities) throws IOException {
         var believed = new ArrayList<X509CRL>();
         var given = files.revoked();

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What the cluster's own authority has taken back: for each certificate a signed list, in a file
-/// that has its serial number for a name. Files only come, so several may write here at once.
+/// The revocations of the cluster's own authority: one signed list per certificate, in a file named
+/// after its serial number. Files are only ever added, so several processes may write at once.
 public record RevokedFolder(Path path) {
 
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{1,40}\\.crl");
@@ -28,7 +28,7 @@ public record RevokedFolder(Path path) {
         }
     }
 
-    /// @throws IOException also if the file is no list
+    /// @throws IOException also if the file is not a revocation list
     public byte[] read(String name) throws IOException {
         var _ = Revocations.lists(path.resolve(name));
         return PemFiles.read(path.resolve(name));

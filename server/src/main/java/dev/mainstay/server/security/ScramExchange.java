@@ -8,13 +8,14 @@ import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// The server's side of one SCRAM-SHA-256 log-in. Who has no secret gets the same questions as
-/// anybody, and fails at the proof: strangers cannot find out who exists.
+/// The server's side of one SCRAM-SHA-256 login. A user without a secret goes through the same
+/// exchange and fails at the proof, so a client cannot find out which users exist.
 public final class ScramExchange {
 
     public static final String MECHANISM = "SCRAM-SHA-256";
 
-    /// The same, and the client proves to see this server's own certificate: nobody sits between.
+    /// SCRAM with channel binding: the client also proves that it sees this server's certificate,
+    /// which rules out a man in the middle.
     public static final String BOUND = "SCRAM-SHA-256-PLUS";
 
     private static final String BINDING = "tls-server-end-point";
@@ -22,13 +23,14 @@ public final class ScramExchange {
     private static final int NONCE_BYTES = 18;
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /// Makes the salts of those who do not exist: the same for the same name.
+    /// Derives a stable salt for each user that does not exist.
     private static final byte[] MOCK_KEY = random(32);
 
     private final ScramSecret secret;
     private final boolean isMock;
 
-    /// The hash of the certificate that the client must have seen; null where it cannot be bound.
+    /// The hash of the certificate that the client must have seen; null if channel binding is not
+    /// possible.
     private final byte @Nullable [] shown;
 
     private final boolean isBound;
@@ -37,7 +39,7 @@ public final class ScramExchange {
     private String serverFirst = "";
     private String bindingHeader = "";
 
-    /// The client broke the rules of the exchange.
+    /// The client's message is malformed.
     public static final class Malformed extends Exception {
 
         private static final long serialVersionUID = 1;
@@ -47,7 +49,7 @@ public final class ScramExchange {
         }
     }
 
-    /// The client can prove who it is, but not to whom it speaks as it should.
+    /// Channel binding has failed.
     public static final class Misbound extends Exception {
 
         private static final long serialVersionUID = 1;
@@ -58,7 +60,7 @@ public final class ScramExchange {
     }
 
     /// @param secret null for a user who has none, or does not exist
-    /// @param shown the hash of the server's certificate ([Tls#endPoint]), or null
+    /// @param endPoint the hash of the server's certificate ([Tls#endPoint]), or null
     /// @param isBound whether the client has chosen [#BOUND]
     public ScramExchange(
             String user, @Nullable ScramSecret secret, byte @Nullable [] shown, boolean isBound) {
@@ -98,7 +100,7 @@ public final class ScramExchange {
     }
 
     /// @param flag `n`: the client does not bind; `y`: it could, but believes that the server
-    ///   cannot; `p=` and the kind: it does
+    ///   cannot; `p=` and a binding type: it binds
     private void checkBinding(String flag) throws Malformed, Misbound {
         if (flag.startsWith("p=")) {
             if (!isBound) {
@@ -131,7 +133,8 @@ public final class ScramExchange {
         return all;
     }
 
-    /// Checks the client's proof; null if it does not know the password.
+    /// Checks the client's proof, and returns the server's final message; null if the password is
+    /// wrong.
     public @Nullable String finish(String clientFinal) throws Malformed, Misbound {
         int proofAt = clientFinal.lastIndexOf(",p=");
         if (proofAt < 0) {
@@ -162,7 +165,7 @@ public final class ScramExchange {
                 : null;
     }
 
-    /// The value of the attribute at a place, which must have this letter.
+    /// Returns the value of the attribute at an index, which must have this letter.
     private static String attribute(String message, int place, char letter) throws Malformed {
         var parts = message.split(",", -1);
         if (place >= parts.length || !parts[place].startsWith(letter + "=")) {

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// The [Audit] of what a client can repeat as fast as it likes: the same line once a minute, and
-/// only so many different ones. Any thread.
+/// Limits the [Audit] lines that a client can trigger at will: each distinct line once a minute,
+/// and at most 100 of them. Any thread.
 public final class ThrottledAudit {
 
     static final int LINES_MAX = 100;
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /// Two, so that strangers cannot drown out who came in.
+    /// Logins have their own limit, so that a flood of refusals cannot hide them.
     private final Minute signOns = new Minute();
 
     private final Minute refusals = new Minute();
@@ -29,7 +29,7 @@ public final class ThrottledAudit {
         }
     }
 
-    /// The lines of the minute that the first of them began.
+    /// The lines logged in the current minute, which begins with the first of them.
     static final class Minute {
 
         private final Set<List<String>> told = new HashSet<>();

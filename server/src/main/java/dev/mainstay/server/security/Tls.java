@@ -32,23 +32,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificate that a node shows, and whose certificates it takes: from PEM files, which
-/// [#look] reads again when they have changed. Any thread.
+/// The certificate that a node presents and the authorities that it trusts. They come from PEM
+/// files, which [#reload] reads again when they have changed. Any thread.
 public final class Tls {
 
     private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
 
-    /// Who reconnects after that shows its certificate again, which may no longer be taken.
+    /// How long a TLS session can be resumed. After that, a client's certificate is checked again.
     public static final int SESSION_SECONDS = 30;
 
     private static final char[] NO_PASSWORD = {};
     private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
     private static final String ANY_USE = "2.5.29.37.0";
 
-    /// @param clientCa who vouches for clients; null if they need no certificate
-    /// @param memberCa who vouches for members; null if those who vouch for clients do
-    /// @param revoked lists of certificates that are taken no more; null without
-    /// @param revokedFolder a [RevokedFolder] with more of them, which need not exist
+    /// @param clientCa the authorities of clients; null if clients need no certificate
+    /// @param memberCa the authorities of members; null to use `clientCa`
+    /// @param revoked a file of revocation lists, or null
+    /// @param revokedFolder a [RevokedFolder] with further lists, which need not exist
     public record Pems(
             Path certificate,
             Path key,
@@ -85,7 +85,7 @@ public final class Tls {
     private final SSLContext memberContext;
     private List<FileTime> times;
 
-    /// What the files have said at one moment.
+    /// The contents of the files at one moment.
     private record Content(
             X509ExtendedKeyManager keys,
             ReloadableTrustManager.Trust all,
@@ -112,7 +112,7 @@ public final class Tls {
     /// @throws IOException with a message that names the file that is wrong
     public static Tls open(Pems files) throws IOException {
         try {
-            // They say what is wrong with a file better than its missing time.
+            // Read first, for a better error message than that of a missing modification time.
             var _ = read(files);
             return new Tls(files);
         } catch (GeneralSecurityException e) {
@@ -123,7 +123,7 @@ public final class Tls {
     private static Content read(Pems files) throws IOException, GeneralSecurityException {
         var chain = PemFiles.certificates(files.certificate);
         var keys = keys(files, chain);
-        // Without anybody who vouches for members, they can only all have the same certificate.
+        // Without an authority, all members must share the same certificate.
         var clients = files.clientCa == null ? chain : PemFiles.certificates(files.clientCa);
         var members = files.memberCa == null ? clients : PemFiles.certificates(files.memberCa);
         var all = new ArrayList<>(members);
@@ -141,13 +141,13 @@ public final class Tls {
         store.load(null, null);
         var key = PemFiles.key(files.key, chain.getFirst());
         store.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
-        // Its names for keys stay the same when they are read again.
+        // SunX509 keeps the same key aliases across reloads.
         var factory = KeyManagerFactory.getInstance("SunX509");
         factory.init(store, NO_PASSWORD);
         return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
     }
 
-    /// Takes whom the certificates in a PEM file vouch for.
+    /// Returns a trust manager for the authorities in a PEM file.
     public static X509ExtendedTrustManager trustIn(Path authority) throws IOException {
         try {
             return trust(PemFiles.certificates(authority));
@@ -173,8 +173,8 @@ public final class Tls {
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
-    /// Reads the files again if one has changed. What is wrong with them is logged, and the node
-    /// goes on with what it had.
+    /// Reads the files again if one has changed. An error is logged, and the node keeps its current
+    /// certificates.
     public synchronized void look() {
         try {
             var now = files.times();
@@ -192,7 +192,7 @@ public final class Tls {
         }
     }
 
-    /// It stays the same when the files change.
+    /// Returns the context, which stays the same object across reloads.
     public SSLContext context() {
         return context;
     }
@@ -201,7 +201,7 @@ public final class Tls {
         return keys;
     }
 
-    /// Whom clients and members are vouched for by.
+    /// Returns the trust manager for both clients and members.
     public X509ExtendedTrustManager trust() {
         return trust;
     }
@@ -210,17 +210,18 @@ public final class Tls {
         return memberTrust;
     }
 
-    /// Whether a certificate can tell members from clients.
+    /// Returns whether members have an authority of their own, which distinguishes them from
+    /// clients.
     public boolean knowsMembers() {
         return files.memberCa != null;
     }
 
-    /// Whether clients must show a certificate where nothing else says who they are.
+    /// Returns whether clients must present a certificate unless they authenticate otherwise.
     public boolean asksClients() {
         return files.clientCa != null;
     }
 
-    /// Goes on with TLS as the client of a member, which must prove to be `host`.
+    /// Starts TLS as the client of a member, which must prove to be `host`.
     public SSLSocket call(Socket connected, String host) throws IOException {
         var secure =
                 (SSLSocket)
@@ -234,12 +235,14 @@ public final class Tls {
         return secure;
     }
 
-    /// Whether a connection may stay whose other side has shown this. Time alone does not end it.
+    /// Returns whether a connection with this peer chain may stay open. Expiry alone does not end
+    /// it.
     public boolean isTrusted(X509Certificate[] chain) {
         return isTrusted(chain, trust);
     }
 
-    /// Where one authority vouches for both, a certificate that is for clients only is no member's.
+    /// Returns whether a chain belongs to a member. If one authority signs for both, a client-only
+    /// certificate does not.
     public boolean isMember(X509Certificate[] chain) {
         return (knowsMembers() || mayServe(chain[0])) && isTrusted(chain, memberTrust);
     }
@@ -268,7 +271,7 @@ public final class Tls {
         }
     }
 
-    /// What the other side of a connection has shown; null if nothing.
+    /// Returns the peer's certificate chain; null if it presented none.
     public static X509Certificate @Nullable [] shown(@Nullable SSLSession session) {
         if (session == null) {
             return null;
@@ -281,8 +284,8 @@ public final class Tls {
         }
     }
 
-    /// The hash by which a client of this connection can name the certificate that it was shown
-    /// (RFC 5929, `tls-server-end-point`); null if there is no such hash.
+    /// Returns the hash of this side's certificate for channel binding (RFC 5929,
+    /// `tls-server-end-point`); null if its algorithm defines none.
     public static byte @Nullable [] endPoint(SSLSession session) {
         var own = session.getLocalCertificates();
         if (own == null || !(own[0] instanceof X509Certificate certificate)) {
@@ -310,7 +313,7 @@ public final class Tls {
         }
     }
 
-    /// The common name in a certificate; null if it has none.
+    /// Returns the common name of a chain's first certificate; null if there is none.
     public static @Nullable String commonName(X509Certificate @Nullable [] chain) {
         if (chain == null) {
             return null;
@@ -327,7 +330,7 @@ public final class Tls {
         return null;
     }
 
-    /// Goes on with TLS as the server of a member.
+    /// Starts TLS as the server of a member, which must present a certificate.
     public SSLSocket acceptMember(Socket connection, InputStream read) throws IOException {
         var secure =
                 (SSLSocket) memberContext.getSocketFactory().createSocket(connection, read, true);
@@ -336,7 +339,7 @@ public final class Tls {
         return secure;
     }
 
-    /// Goes on with TLS as the server, over a connection of which some bytes may have been read.
+    /// Starts TLS as the server. `read` holds the bytes that were already consumed, if any.
     public SSLSocket accept(Socket connection, @Nullable InputStream read) throws IOException {
         return (SSLSocket) context.getSocketFactory().createSocket(connection, read, true);
     }

@@ -1,5 +1,10 @@
-/// Who may connect: passwords proven by SCRAM-SHA-256 (RFC 5802 and 7677), against secrets as
-/// PostgreSQL stores them.
+/// Authentication, authorization and auditing, as far as they need no running node.
+///
+/// - Passwords: [ScramExchange] (RFC 5802 and 7677), [LoginThrottle].
+/// - TLS: [Tls], [PemFiles], [Revocations].
+/// - The cluster's own authority: [CertificateAuthority], [CertificateIssuer], [JoinToken].
+/// - Who may call what: [Privilege], [Authenticators], [OperatorKey].
+/// - The audit log: [Audit], [ThrottledAudit].
 @NullMarked
 package dev.mainstay.server.security;
 

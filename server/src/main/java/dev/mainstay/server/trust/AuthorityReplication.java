@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the cluster's own authority the same on all members. Does nothing on a node whose
+/// Keeps the cluster's certificate authority the same on all members. Does nothing on a node whose
 /// certificates come from elsewhere.
 public final class AuthorityReplication {
 
@@ -34,12 +34,13 @@ public final class AuthorityReplication {
         return sharing == null ? List.of() : List.of(sharing.definition());
     }
 
-    /// To be called every second or so, by a thread that may block.
+    /// Reloads the TLS files, and offers the authority's keys to the other members. Called about
+    /// every second by a thread that may block.
     public void run(Gateway gateway, Function<Member, Channel> channels) {
         if (tls == null || sharing == null) {
             return;
         }
-        // The token of a new authority must work by the time that somebody uses it.
+        // Reload often, so that a token of a new authority works by the time it is used.
         tls.look();
         if (callsByTls) {
             sharing.offer(gateway, channels);

@@ -13,7 +13,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// TLS as a node's configuration wants it.
+/// Creates TLS and authentication from a node's configuration.
 public final class ConfiguredTls {
 
     private ConfiguredTls() {}
@@ -29,13 +29,14 @@ public final class ConfiguredTls {
                 rules == null ? null : HbaFile.open(rules));
     }
 
-    /// Whether the node's certificates come from the cluster's own authority.
+    /// Returns whether the node's certificates come from the cluster's own authority.
     static boolean hasOwnAuthority(NodeConfig config) {
         var own = CertificateAuthority.open(config.directory()).files().certificate();
         return own.equals(config.security().certificate());
     }
 
-    /// What a new host needs beside `--join`: a token, if the cluster has its own authority.
+    /// Returns the options that a new host needs besides `--join`: a token, if the cluster has its
+    /// own authority.
     public static String joinOptions(NodeConfig config) {
         if (!hasOwnAuthority(config)) {
             return "";
@@ -50,7 +51,7 @@ public final class ConfiguredTls {
         }
     }
 
-    /// Null if it wants none.
+    /// Loads the configured certificates; returns null if TLS is not configured.
     public static @Nullable Tls open(NodeConfig config) throws CannotStartException {
         var security = config.security();
         var certificate = security.certificate();

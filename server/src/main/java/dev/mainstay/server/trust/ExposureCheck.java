@@ -10,21 +10,21 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a cluster from being open to other machines by oversight. One that an earlier release made
-/// goes on as it was, and is told at each start.
+/// Refuses to start a node that would be open to other machines by accident. A cluster that an
+/// earlier release created still starts, with a warning each time.
 ///
-/// Users are no substitute for certificates: the ports that nodes have for each other ask for none.
+/// Passwords cannot replace certificates, because the ports between nodes do not ask for them.
 public final class ExposureCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExposureCheck.class);
 
-    /// A replicated setting, written by the release that began to ask.
+    /// The replicated setting that marks a cluster created by a release with this check.
     private static final String GUARDED = "security.guarded";
 
     private static final byte[] YES = {'1'};
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /// Whether this start makes the cluster.
+    /// Whether this start creates the cluster.
     private final boolean isFounder;
 
     private boolean isSettled;
@@ -49,7 +49,7 @@ public final class ExposureCheck {
         return new ExposureCheck(isFounder);
     }
 
-    /// To be called now and then, by one thread that may block.
+    /// Writes the marker of a new cluster. Called periodically by one thread, which may block.
     public void look(Gateway gateway) {
         if (!isFounder || isSettled || !gateway.standing().isLeader()) {
             return;

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// TLS between Raft ports, with certificates on both sides.
+/// Mutual TLS between the Raft ports.
 ///
-/// Earlier builds speak plain text there. So each member that can do better says so in a replicated
-/// setting, and is called by TLS from then on; once all voters have, plain text is refused, and
-/// stays refused. A new cluster begins there.
+/// Older builds use plain text there. So each member that supports TLS says so in a replicated
+/// setting, and is called by TLS from then on. Once all members have, plain text is refused for
+/// good. A new cluster starts in that state.
 public final class RaftTls implements PeerEncryption {
 
     private static final Logger LOG = LoggerFactory.getLogger(RaftTls.class);
@@ -46,13 +46,13 @@ public final class RaftTls implements PeerEncryption {
     private final NodeConfig.Security security;
     private final MemberId self;
 
-    /// What the other side has shown, for as long as the connection is open.
+    /// The peer's certificate chain for each open connection; empty for plain text.
     private final Map<Socket, X509Certificate[]> open = new ConcurrentHashMap<>();
 
     private volatile boolean isSpokenByAll;
     private volatile Set<String> speakers = Set.of();
 
-    /// @param isSpokenByAll whether members that speak plain text are no more expected
+    /// @param isSupportedByAll whether no member is expected to use plain text any more
     RaftTls(Tls tls, NodeConfig.Security security, MemberId self, boolean isSpokenByAll) {
         this.isSpokenByAll = isSpokenByAll;
         this.tls = tls;
@@ -60,7 +60,7 @@ public final class RaftTls implements PeerEncryption {
         this.self = self;
     }
 
-    /// Null without certificates.
+    /// Returns null if TLS is not configured.
     public static @Nullable RaftTls of(
             @Nullable Tls tls,
             NodeConfig.Security security,
@@ -140,8 +140,8 @@ public final class RaftTls implements PeerEncryption {
         return new Line(secure.getInputStream(), secure.getOutputStream());
     }
 
-    /// Says what this member can, and ends connections that would not be made today. To be called
-    /// now and then, by one thread that may block.
+    /// Publishes that this member supports TLS, and closes connections that would no longer be
+    /// accepted. Called periodically by one thread, which may block.
     public void look(Gateway gateway) {
         learn(gateway.store());
         lookAtConnections();

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings what the cluster's own authority has revoked to all members: each file of a member's
+/// Replicates the revocations of the cluster's own authority: each file in a member's
 /// [RevokedFolder] becomes a replicated setting, and each such setting a file.
 public final class SharedRevocations {
 
@@ -29,7 +29,7 @@ public final class SharedRevocations {
     private final RevokedFolder folder;
     private final Gateway gateway;
 
-    /// What went wrong, and was told.
+    /// The errors that were already logged.
     private final Set<String> troubles = new HashSet<>();
 
     public SharedRevocations(Path directory, Gateway gateway) {
@@ -38,7 +38,7 @@ public final class SharedRevocations {
         this.gateway = gateway;
     }
 
-    /// To be called now and then, by a thread that may block.
+    /// Copies new revocations in both directions. Called periodically by a thread that may block.
     public synchronized void look() {
         if (!CertificateAuthority.isIn(directory)) {
             return;

@@ -1,5 +1,5 @@
-/// The TLS of a running node: which certificates it shows and accepts, and how the certificate
-/// authority and its revocations reach every member.
+/// The TLS of a running node: which certificates it presents and accepts, and how the certificate
+/// authority and its revocations reach every member. Start at [ConfiguredTls].
 @NullMarked
 package dev.mainstay.server.trust;
 

@@ -7,11 +7,11 @@ import java.util.Arrays;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Some addresses, as a `pg_hba.conf` names them.
+/// The address field of a `pg_hba.conf` rule.
 ///
-/// @param written `all`, `samehost`, `samenet`, the address, or a host's name; one that begins with
-///   a dot is the end of names
-/// @param address null for words and names
+/// @param written `all`, `samehost`, `samenet`, an IP address, or a host name; a name that begins
+///   with a dot is a suffix
+/// @param address null for keywords and host names
 public record HbaAddress(String written, @Nullable InetAddress address, byte[] mask) {
 
     private static final byte[] NO_MASK = {};
@@ -20,7 +20,7 @@ public record HbaAddress(String written, @Nullable InetAddress address, byte[] m
         return new HbaAddress(word, null, NO_MASK);
     }
 
-    /// Null if there is no such prefix.
+    /// Parses a CIDR prefix; returns null if it is invalid.
     static @Nullable HbaAddress of(String written, InetAddress address, String prefix) {
         int most = address.getAddress().length * 8;
         if (!prefix.matches("[0-9]{1,3}") || Integer.parseInt(prefix) > most) {
@@ -53,8 +53,7 @@ public record HbaAddress(String written, @Nullable InetAddress address, byte[] m
         }
     }
 
-    /// Whether its address has this name, and the name this address. Asks the system, and so may
-    /// take long.
+    /// Returns whether the client's address resolves to this name, and back. May block on DNS.
     private boolean isCalled(InetAddress guest) {
         var name = guest.getHostName();
         return written.startsWith(".")
@@ -87,7 +86,7 @@ public record HbaAddress(String written, @Nullable InetAddress address, byte[] m
                 });
     }
 
-    /// As `pg_hba_file_rules` has it; null for the words.
+    /// Returns the mask as `pg_hba_file_rules` shows it; null for keywords and host names.
     public @Nullable String netmask() {
         if (address == null) {
             return null;
@@ -103,7 +102,7 @@ public record HbaAddress(String written, @Nullable InetAddress address, byte[] m
         return text.toString();
     }
 
-    /// The zeros at the end of a mask are left out.
+    /// Formats an IPv6 mask, without its trailing zeros.
     private String grouped() {
         int groups = 8;
         while (groups > 0 && mask[2 * groups - 1] == 0 && mask[2 * groups - 2] == 0) {

@@ -9,12 +9,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A `pg_hba.conf` in use: [#look] reads it again when it has changed. Any thread.
+/// The `pg_hba.conf` in use, which [#reload] reads again when it has changed. Any thread.
 public final class HbaFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(HbaFile.class);
 
-    /// Of a file that is not there.
+    /// The modification time of a missing file.
     private static final FileTime NEVER = FileTime.fromMillis(0);
 
     private final Path path;
@@ -27,7 +27,7 @@ public final class HbaFile {
         this.changed = times(rules);
     }
 
-    /// Of it and of the lists of names that it refers to.
+    /// Returns the modification times of the file and of the `@` files that it includes.
     private List<FileTime> times(HbaRules of) {
         var times = new ArrayList<FileTime>();
         times.add(time(path));
@@ -43,7 +43,7 @@ public final class HbaFile {
         }
     }
 
-    /// @throws IOException it cannot be read, or has a row that cannot be used
+    /// @throws IOException if the file cannot be read, or has an invalid rule
     public static HbaFile open(Path path) throws IOException {
         var rules = HbaRules.read(path);
         var error = rules.firstError();
@@ -53,12 +53,12 @@ public final class HbaFile {
         return new HbaFile(path, rules);
     }
 
-    /// Those in force.
+    /// Returns the rules in force.
     public HbaRules rules() {
         return rules;
     }
 
-    /// Those in the file now, also ones that are refused.
+    /// Returns the rules that are in the file now, including invalid ones.
     public HbaRules written() {
         try {
             return HbaRules.read(path);

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One row of a `pg_hba.conf`: who may sign on from where, and how.
+/// One line of a `pg_hba.conf`: who may log in from where, and how.
 ///
-/// @param line where it begins in the file
+/// @param line where the rule begins in the file
 /// @param type `local`, `host`, `hostssl` and so on
-/// @param network null for `local`, which nobody is here
-/// @param error what is wrong with it; then only `line` says something
+/// @param network null for `local`, which never matches: there are no Unix sockets
+/// @param error why the rule is invalid; then only `line` is set
 public record HbaRule(
         int line,
         String type,
@@ -21,7 +21,7 @@ public record HbaRule(
         Certificate certificate,
         @Nullable String error) {
 
-    /// A name, or when it was not quoted perhaps a word with a meaning.
+    /// A token: a name, or possibly a keyword if it is not quoted.
     public record Word(String text, boolean isQuoted) {
 
         boolean means(String keyword) {
@@ -29,13 +29,13 @@ public record HbaRule(
         }
     }
 
-    /// What a client must show beside its password.
+    /// The rule's `clientcert` option.
     public enum Certificate {
         NONE,
         ANY,
         OWN_NAME;
 
-        /// As `pg_hba_file_rules` has it.
+        /// Returns the options as `pg_hba_file_rules` shows them.
         public List<String> options() {
             return switch (this) {
                 case NONE -> List.of();
@@ -45,7 +45,7 @@ public record HbaRule(
         }
     }
 
-    /// Who wants to sign on.
+    /// The properties of a connection that rules are matched against.
     ///
     /// @param hasRole whether the user is a member of the role of this name
     public record Guest(

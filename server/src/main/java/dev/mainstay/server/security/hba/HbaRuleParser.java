@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a row of a `pg_hba.conf` out of its fields, or says what is wrong in PostgreSQL's words.
+/// Parses the fields of one `pg_hba.conf` line, with PostgreSQL's error messages.
 final class HbaRuleParser {
 
     private static final Set<String> TYPES =
@@ -16,7 +16,7 @@ final class HbaRuleParser {
     private static final Set<String> METHODS =
             Set.of("trust", "reject", "scram-sha-256", "md5", "password", "cert", "peer");
 
-    /// PostgreSQL's others.
+    /// PostgreSQL's methods that are not supported here.
     private static final Set<String> FOREIGN =
             Set.of("ident", "gss", "sspi", "pam", "bsd", "ldap", "radius");
 
@@ -111,7 +111,7 @@ final class HbaRuleParser {
         return new HbaAddress(written, address, mask.getAddress());
     }
 
-    /// Null for a name. Never asks anybody.
+    /// Parses an IP address; returns null for a host name. Never uses DNS.
     private static @Nullable InetAddress literal(String text) {
         if (!text.matches("[0-9]+(\\.[0-9]+){3}|[0-9A-Fa-f:]*:[0-9A-Fa-f:.]*")) {
             return null;

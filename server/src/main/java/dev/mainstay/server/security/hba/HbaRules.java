@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a `pg_hba.conf`. The first that is for a guest counts.
+/// The rules of a `pg_hba.conf`. The first one that matches a connection applies.
 ///
-/// @param lists the files of names that rows refer to
+/// @param lists the `@` files that the rules include
 public record HbaRules(List<HbaRule> rows, List<Path> lists) {
 
-    /// What holds without a file: this machine is trusted, others need a password.
+    /// The rules without a file: this machine is trusted, and others need a password.
     public static final HbaRules STANDARD =
             parse(
                     """
@@ -29,7 +29,7 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
         lists = List.copyOf(lists);
     }
 
-    /// With what is wrong in it; see [#firstError].
+    /// Reads a file, including its invalid rules; see [#firstError].
     public static HbaRules read(Path file) throws IOException {
         try {
             return parse(Files.readString(file), file);
@@ -58,7 +58,7 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
         return new HbaRules(rows, words.files());
     }
 
-    /// None if there is nothing in it.
+    /// Parses one line; returns no rule for a blank line or a comment.
     private static List<HbaRule> row(int number, String line, HbaTokenizer words) {
         try {
             var fields = words.fields(line);
@@ -68,7 +68,7 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
         }
     }
 
-    /// Null if all rows can be used.
+    /// Returns null if all rules are valid.
     public @Nullable String firstError() {
         for (var row : rows) {
             if (row.error() != null) {
@@ -78,7 +78,7 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
         return null;
     }
 
-    /// Null if nobody has thought of this guest.
+    /// Returns the first matching rule; null if there is none.
     public @Nullable HbaRule find(HbaRule.Guest guest) {
         for (var row : rows) {
             if (row.isFor(guest)) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Takes lines of a `pg_hba.conf` apart. In place of `@FILE` come the words of that file.
+/// Splits the lines of a `pg_hba.conf` into tokens, and expands `@FILE` to the tokens of that file.
 final class HbaTokenizer {
 
     private static final int DEPTH_MAX = 10;
@@ -19,17 +19,17 @@ final class HbaTokenizer {
     private final Path origin;
     private final Set<Path> files = new LinkedHashSet<>();
 
-    /// @param origin the file whose lines they are: names of others are relative to it
+    /// @param origin the file being read, to which included files are relative
     HbaTokenizer(Path origin) {
         this.origin = origin;
     }
 
-    /// Those that were referred to.
+    /// Returns the files that were included.
     List<Path> files() {
         return List.copyOf(files);
     }
 
-    /// Lists of words, separated by blanks. A comma continues a list.
+    /// Splits a line into fields at blanks. Each field is a comma-separated list of tokens.
     List<List<Word>> fields(String line) throws IOException {
         return fields(line, origin, 0);
     }
@@ -100,7 +100,7 @@ final class HbaTokenizer {
             return at < line.length() && line.charAt(at) == c;
         }
 
-        /// Null at the end, or before a comment.
+        /// Returns the next token; null at the end of the line or at a comment.
         private @Nullable Word next() {
             while (at < line.length() && (isBlank(line.charAt(at)) || isAt(','))) {
                 at++;
