@@ -107,7 +107,7 @@ public final class Node implements AutoCloseable {
         releaseBallast(config);
         warnOfSignals(config);
         tls = ConfiguredTls.open(config);
-        authenticators = ConfiguredTls.doorkeeper(config, tls);
+        authenticators = ConfiguredTls.authenticators(config, tls);
         certificates = new AuthorityReplication(config, tls);
         grpc =
                 new GrpcPort(
@@ -363,7 +363,7 @@ public final class Node implements AutoCloseable {
     /// Reloads the TLS files, and closes connections whose client certificate is no longer trusted.
     private void recheckCertificates() {
         if (tls != null) {
-            tls.look();
+            tls.reload();
             grpc.closeUntrusted();
             sql.closeUntrusted();
         }
@@ -375,15 +375,15 @@ public final class Node implements AutoCloseable {
     }
 
     private void scheduleSecurityChecks(ExposureCheck exposure) {
-        every(2_000, () -> threads.upkeep(() -> exposure.look(gateway)));
+        every(2_000, () -> threads.upkeep(() -> exposure.markCluster(gateway)));
         if (tls != null) {
             every(10_000, () -> threads.upkeep(this::recheckCertificates));
             var revocations = new SharedRevocations(config.directory(), gateway);
-            every(1_000, () -> threads.upkeep(revocations::look));
+            every(1_000, () -> threads.upkeep(revocations::sync));
             every(1_000, () -> threads.upkeep(() -> certificates.run(gateway, links::channel)));
         }
         if (raftTls != null) {
-            every(1_000, () -> threads.upkeep(() -> raftTls.look(gateway)));
+            every(1_000, () -> threads.upkeep(() -> raftTls.runUpkeep(gateway)));
         }
     }
 

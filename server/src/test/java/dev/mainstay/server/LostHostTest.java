@@ -46,7 +46,7 @@ class LostHostTest {
         try {
             second.sql("ALTER ROLE postgres PASSWORD 'super'");
             var keys = CertificateAuthority.open(second.config().directory()).keys();
-            Await.until(keys::areHere);
+            Await.until(keys::arePresent);
             assertThat(mode(keys.folder().resolve("ca.key"))).isEqualTo("rw-------");
 
             nodes.removeFirst().close();
@@ -105,12 +105,12 @@ class LostHostTest {
         member.write(first.read());
         assertThat(member.wants(old)).isFalse();
 
-        var _ = CertificateAuthority.found(folder.resolve("n0"));
+        var _ = CertificateAuthority.create(folder.resolve("n0"));
         assertThat(member.wants(first.certificates())).isTrue();
         assertThat(first.wants(old)).isFalse();
         assertThat(
                         member.wants(
-                                CertificateAuthority.found(folder.resolve("other"))
+                                CertificateAuthority.create(folder.resolve("other"))
                                         .keys()
                                         .certificates()))
                 .isFalse();

@@ -63,7 +63,7 @@ public final class AuthoritySharing {
     ///
     /// @param channels must use TLS
     public void offer(Gateway gateway, Function<Member, Channel> channels) {
-        if (!keys.areHere() || !isOffering.compareAndSet(false, true)) {
+        if (!keys.arePresent() || !isOffering.compareAndSet(false, true)) {
             return;
         }
         try {
@@ -106,7 +106,7 @@ public final class AuthoritySharing {
                         OFFER,
                         (call, headers) -> {
                             var chain =
-                                    Tls.shown(
+                                    Tls.peerChain(
                                             call.getAttributes()
                                                     .get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
                             if (chain != null && tls.isMember(chain)) {
@@ -124,7 +124,7 @@ public final class AuthoritySharing {
             boolean isWanted = keys.wants(files.getOrDefault(AuthorityKeys.CERTIFICATES, ""));
             if (isWanted && files.size() > 1) {
                 keys.write(files);
-                tls.look();
+                tls.reload();
                 LOG.info("has the keys of the cluster's authority now");
             }
             answer.onNext(BoolValue.of(isWanted));

@@ -157,7 +157,7 @@ public final class JoinService {
         var node = field(request, "node");
         var host = field(request, "host");
         var key = Base64.getDecoder().decode(field(request, "key"));
-        var issued = authority.vouch(node, host, key);
+        var issued = authority.issueForNode(node, host, key);
         // A host that missed the response may ask again for the same key.
         if (!compareAndSet(USED + name, key, ABSENT) && !compareAndSet(USED + name, key, key)) {
             throw refusal("this token was used already: mainstay token makes another");
@@ -193,7 +193,7 @@ public final class JoinService {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-            var chain = Tls.shown(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+            var chain = Tls.peerChain(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
             if (chain == null) {
                 return next.startCall(call, headers);
             }

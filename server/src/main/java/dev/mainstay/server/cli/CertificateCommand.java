@@ -69,7 +69,7 @@ final class CertificateCommand implements Callable<Integer> {
         }
         var authority = TokenCommand.authority(file);
         try {
-            authority.admit(name, folder);
+            authority.issueForClient(name, folder);
         } catch (FileAlreadyExistsException e) {
             throw new CommandFailure(e.getFile() + " exists already");
         }

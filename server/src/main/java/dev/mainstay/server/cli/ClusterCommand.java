@@ -67,7 +67,7 @@ final class ClusterCommand {
                     @Nullable Path backup)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         var checked = settings == null ? Map.<String, String>of() : checked(settings);
-        return cluster().start(new LocalCluster.Wish(nodes, basePort, checked, backup));
+        return cluster().start(new LocalCluster.StartOptions(nodes, basePort, checked, backup));
     }
 
     private static Map<String, String> checked(Map<String, String> settings)

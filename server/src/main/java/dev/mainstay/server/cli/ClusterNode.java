@@ -77,8 +77,8 @@ final class ClusterNode {
     }
 
     /// Returns the node's status; empty if it does not answer.
-    Optional<NodeReport> ask() {
-        return NodeReport.ask(config);
+    Optional<NodeReport> report() {
+        return NodeReport.fetch(config);
     }
 
     /// Sends a signal to the node's process, which must be running.

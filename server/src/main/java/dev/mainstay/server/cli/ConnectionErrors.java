@@ -16,13 +16,13 @@ final class ConnectionErrors {
 
     static String of(String endpoint, StatusRuntimeException e) {
         var status = e.getStatus();
-        var said = status.getDescription();
+        var message = status.getDescription();
         if (status.getCode() == Status.Code.UNAVAILABLE) {
             var why = connection(endpoint, status.getCause());
             if (why != null) {
                 return why;
             }
-            if (said != null && said.matches("(?s)(io|http2) exception.*|Network closed.*")) {
+            if (message != null && message.matches("(?s)(io|http2) exception.*|Network closed.*")) {
                 return endpoint
                         + " is no gRPC port: a node's is the second of its four, after that for"
                         + " SQL. Or it wants TLS: --cacert, --cert and --key";
@@ -31,7 +31,9 @@ final class ConnectionErrors {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return endpoint + " does not answer in time";
         }
-        return said == null ? endpoint + " answers " + status.getCode() : endpoint + ": " + said;
+        return message == null
+                ? endpoint + " answers " + status.getCode()
+                : endpoint + ": " + message;
     }
 
     private static @Nullable String connection(String endpoint, @Nullable Throwable cause) {
@@ -57,13 +59,13 @@ final class ConnectionErrors {
         return null;
     }
 
-    private static String handshake(String said) {
-        if (said.contains("certificate_required") || said.contains("bad_certificate")) {
+    private static String handshake(String message) {
+        if (message.contains("certificate_required") || message.contains("bad_certificate")) {
             return "it wants a certificate that it knows: --cert and --key";
         }
-        return said.contains("certification path")
+        return message.contains("certification path")
                 ? "nobody vouches for its certificate: --cacert names who may"
-                : "TLS: " + said;
+                : "TLS: " + message;
     }
 
     private static boolean isRefusal(ConnectException e) {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 /// The options by which a command connects and authenticates to nodes, the same as etcdctl's.
 final class ConnectionOptions {
 
-    private static final long SIGN_ON_SECONDS_MAX = 15;
+    private static final long LOGIN_SECONDS_MAX = 15;
     private static final Metadata.Key<String> TOKEN =
             Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> OPERATOR =
@@ -86,7 +86,7 @@ final class ConnectionOptions {
             node = node.with(own.certificate(), own.key(), own.clientCa(), own.memberCa());
         }
         directory = node.directory();
-        showCertificateOf(node.security());
+        useCertificateOf(node.security());
         return List.of(MemberAddresses.join(node.advertise().host(), node.advertise().grpcPort()));
     }
 
@@ -120,7 +120,7 @@ final class ConnectionOptions {
         try {
             return Optional.of(
                     AuthGrpc.newBlockingStub(channel)
-                            .withDeadlineAfter(SIGN_ON_SECONDS_MAX, TimeUnit.SECONDS)
+                            .withDeadlineAfter(LOGIN_SECONDS_MAX, TimeUnit.SECONDS)
                             .authenticate(
                                     AuthenticateRequest.newBuilder()
                                             .setName(name)
@@ -149,11 +149,11 @@ final class ConnectionOptions {
     static ConnectionOptions of(NodeConfig.Security security, @Nullable String user) {
         var access = new ConnectionOptions();
         access.user = user;
-        access.showCertificateOf(security);
+        access.useCertificateOf(security);
         return access;
     }
 
-    private void showCertificateOf(NodeConfig.Security security) {
+    private void useCertificateOf(NodeConfig.Security security) {
         if (security.areMembersEncrypted()) {
             authority = security.memberCa() == null ? security.clientCa() : security.memberCa();
             certificate = security.certificate();

@@ -34,19 +34,19 @@ final class LocalCluster {
     /// The options of `cluster start`; null if not given.
     ///
     /// @param backup the data with which a new cluster begins
-    record Wish(
+    record StartOptions(
             @Nullable Integer nodes,
             @Nullable Integer basePort,
             Map<String, String> settings,
             @Nullable Path backup) {
-        Wish {
+        StartOptions {
             settings = Map.copyOf(settings);
         }
     }
 
     /// Creates the cluster if there is none, starts the nodes that are not running, and returns
     /// when there is a leader and every node has answered or died.
-    int start(Wish wish)
+    int start(StartOptions options)
             throws CommandFailure, BadConfig, StartRefused, IOException, InterruptedException {
         long begin = System.nanoTime();
         if (!folder.isFree()) {
@@ -54,14 +54,14 @@ final class LocalCluster {
         }
         try (var _ = DirectoryLock.take(folder.path())) {
             if (folder.isFree()) {
-                new NewCluster(folder, starter, wish).write(wish.backup());
-            } else if (wish.backup() != null) {
+                new NewCluster(folder, starter, options).write(options.backup());
+            } else if (options.backup() != null) {
                 throw new CommandFailure(
                         folder.path() + " holds a cluster: a backup needs a new folder");
             } else {
-                change(wish);
+                change(options);
             }
-            var started = idle();
+            var started = nodesToStart();
             // The timeout starts only now, because restoring a large backup takes longer.
             long deadline = System.nanoTime() + READY.toNanos();
             for (var node : started) {
@@ -72,7 +72,7 @@ final class LocalCluster {
     }
 
     /// Returns the nodes to start. A node that was removed from the group would only exit again.
-    private List<ClusterNode> idle() throws CommandFailure, BadConfig, IOException {
+    private List<ClusterNode> nodesToStart() throws CommandFailure, BadConfig, IOException {
         var idle = new ArrayList<ClusterNode>();
         var nodes = nodes();
         for (int k = 0; k < nodes.size(); k++) {
@@ -100,23 +100,23 @@ final class LocalCluster {
         return starter.isRemoved(node.config().directory());
     }
 
-    private void change(Wish wish) throws CommandFailure, BadConfig, IOException {
+    private void change(StartOptions options) throws CommandFailure, BadConfig, IOException {
         var description = folder.read();
-        if (wish.nodes() != null && wish.nodes() != description.nodes()) {
+        if (options.nodes() != null && options.nodes() != description.nodes()) {
             throw new CommandFailure(
                     "%s holds a cluster of %d nodes".formatted(folder.path(), description.nodes()));
         }
-        if (wish.basePort() != null && wish.basePort() != description.basePort()) {
+        if (options.basePort() != null && options.basePort() != description.basePort()) {
             throw new CommandFailure(
                     "the cluster in %s has base port %d, which is part of its members' addresses"
                             .formatted(folder.path(), description.basePort()));
         }
-        if (!wish.settings().isEmpty()) {
-            var changed = description.with(wish.settings());
+        if (!options.settings().isEmpty()) {
+            var changed = description.with(options.settings());
             checkChange(description, changed);
             folder.configure(changed);
             folder.write(changed);
-            sayWhoRunsOn();
+            printRestartHints();
         }
     }
 
@@ -147,7 +147,7 @@ final class LocalCluster {
     }
 
     /// Tells the user which nodes need a restart, because settings are read only at startup.
-    private void sayWhoRunsOn() throws CommandFailure, BadConfig, IOException {
+    private void printRestartHints() throws CommandFailure, BadConfig, IOException {
         var nodes = nodes();
         for (int k = 0; k < nodes.size(); k++) {
             if (nodes.get(k).isRunning()) {
@@ -183,7 +183,7 @@ final class LocalCluster {
                     dead.add(node);
                     waiting.remove(node);
                 } else if (!leader.isEmpty()
-                        && node.ask().filter(NodeReport::isReady).isPresent()) {
+                        && node.report().filter(NodeReport::isReady).isPresent()) {
                     waiting.remove(node);
                 }
             }
@@ -204,7 +204,7 @@ final class LocalCluster {
         if (!dead.isEmpty() && running <= nodes.size() / 2) {
             started.removeAll(dead);
             stop(started);
-            throw new CommandFailure("the cluster cannot start. " + LocalRecovery.WAY_OUT);
+            throw new CommandFailure("the cluster cannot start. " + LocalRecovery.NO_MAJORITY_HINT);
         }
     }
 
@@ -212,7 +212,7 @@ final class LocalCluster {
     private String leader() throws CommandFailure, BadConfig, IOException {
         for (var node : nodes()) {
             if (node.state() == OsProcess.State.RUNNING) {
-                var report = node.ask();
+                var report = node.report();
                 if (report.isPresent()
                         && report.get().role().equals("leader")
                         && report.get().isReady()) {
@@ -239,7 +239,7 @@ final class LocalCluster {
         say("watch     bin/mainstay status --endpoints " + endpoints);
         say("health    http://" + httpAddress(nodes.getFirst()) + "/cluster");
         for (var node : nodes) {
-            if (node.ask().filter(NodeReport::isDiskFull).isPresent()) {
+            if (node.report().filter(NodeReport::isDiskFull).isPresent()) {
                 say(NodeReport.nearlyFull(node.name()));
             }
         }
@@ -315,7 +315,7 @@ final class LocalCluster {
             if (!node.isRunning()) {
                 throw new CommandFailure(node.name() + " halted: " + node.lastLine());
             }
-            var report = node.ask();
+            var report = node.report();
             if (report.isPresent()) {
                 return report.get();
             }
@@ -336,7 +336,7 @@ final class LocalCluster {
             stop(List.of(node));
             try (var remote = awaitLeader(node).admin()) {
                 remote.remove(node.name());
-                var self = beginAnew(node, remote);
+                var self = rejoin(node, remote);
                 say(
                         "%s is back as member %s after %.1f s"
                                 .formatted(
@@ -347,12 +347,12 @@ final class LocalCluster {
     }
 
     /// Erases a stopped node, and makes it join the cluster behind `remote`.
-    Member beginAnew(ClusterNode node, RemoteAdmin remote)
+    Member rejoin(ClusterNode node, RemoteAdmin remote)
             throws CommandFailure, BadConfig, IOException, InterruptedException {
         node.erase();
         PrivateFiles.createFolder(node.config().directory());
         var self = MemberAddresses.newMember(node.config());
-        starter.permit(
+        starter.writeBootstrap(
                 node.config().directory(),
                 new BootstrapOptions(folder.read().group(), self.id(), List.of()));
         PortCheck.check(node.config());

@@ -7,7 +7,7 @@ import java.util.List;
 /// Recovers a local cluster of which only one node's data is left.
 final class LocalRecovery {
 
-    static final String WAY_OUT =
+    static final String NO_MAJORITY_HINT =
             "No majority of the nodes runs, so nothing can be written. To start the others: cluster"
                 + " start. If their data are lost for good: cluster recover N, with the node that"
                 + " has the newest data.";
@@ -47,7 +47,7 @@ final class LocalRecovery {
         try (var remote = survivor.admin()) {
             for (var node : nodes) {
                 if (!node.name().equals(survivor.name())) {
-                    var self = cluster.beginAnew(node, remote);
+                    var self = cluster.rejoin(node, remote);
                     Cli.print("%s is member %s".formatted(node.name(), self.id()));
                 }
             }

@@ -26,18 +26,18 @@ final class NewCluster {
     private final List<Member> members = new ArrayList<>();
 
     /// Validates the options. Nothing is written yet, so a refused start leaves no trace.
-    NewCluster(ClusterFolder folder, NodeStarter starter, LocalCluster.Wish wish)
+    NewCluster(ClusterFolder folder, NodeStarter starter, LocalCluster.StartOptions options)
             throws CommandFailure, BadConfig, IOException {
         this.folder = folder;
         this.starter = starter;
-        int count = wish.nodes() == null ? 3 : wish.nodes();
-        int port = wish.basePort() == null ? 7400 : wish.basePort();
+        int count = options.nodes() == null ? 3 : options.nodes();
+        int port = options.basePort() == null ? 7400 : options.basePort();
         if (count < 1 || count > 9 || port < 1 || port + 10 * count > 65_535) {
             throw new CommandFailure("--nodes is 1 to 9, and all ports must be below 65536");
         }
         description =
                 new ClusterFolder.Description(
-                        MemberAddresses.newNumber(), count, port, wish.settings());
+                        MemberAddresses.newNumber(), count, port, options.settings());
         for (int k = 0; k < count; k++) {
             var config = folder.nodeConfig(description, k);
             configs.add(config);
@@ -50,7 +50,7 @@ final class NewCluster {
         try {
             for (var config : configs) {
                 PortCheck.check(config);
-                requireDoors(config);
+                requireNotExposed(config);
             }
         } catch (CommandFailure e) {
             int free =
@@ -64,7 +64,7 @@ final class NewCluster {
         }
     }
 
-    static void requireDoors(NodeConfig config) throws CommandFailure {
+    static void requireNotExposed(NodeConfig config) throws CommandFailure {
         if (config.isOpenToAll()) {
             throw new CommandFailure(config.exposureMessage());
         }
@@ -92,7 +92,7 @@ final class NewCluster {
         var who = new BootstrapOptions(description.group(), self.id(), members);
         PrivateFiles.createFolder(directory);
         if (backup == null) {
-            starter.permit(directory, who);
+            starter.writeBootstrap(directory, who);
         } else {
             starter.restore(backup, directory, who);
         }

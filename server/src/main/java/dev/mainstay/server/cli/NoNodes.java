@@ -8,7 +8,7 @@ import java.nio.file.Path;
 final class NoNodes implements NodeStarter {
 
     @Override
-    public void permit(Path dataDirectory, BootstrapOptions bootstrap) {
+    public void writeBootstrap(Path dataDirectory, BootstrapOptions bootstrap) {
         throw new AssertionError("no node is started here");
     }
 

@@ -39,7 +39,7 @@ record NodeReport(
 
     /// Fetches `/patroni` over a plain socket: loading an HTTP client would take longer than the
     /// rest of the command.
-    static Optional<NodeReport> ask(NodeConfig config) {
+    static Optional<NodeReport> fetch(NodeConfig config) {
         var listenHost = config.listen().host();
         var host = WILDCARDS.contains(listenHost) ? "localhost" : listenHost;
         var key =
@@ -79,16 +79,16 @@ record NodeReport(
 
     private static Optional<NodeReport> parse(String body) {
         try {
-            var said = ConfigFactory.parseString(body).getConfig("mainstay");
+            var status = ConfigFactory.parseString(body).getConfig("mainstay");
             return Optional.of(
                     new NodeReport(
-                            said.getString("role"),
-                            said.getString("leader"),
-                            said.getBoolean("ready"),
-                            said.getLong("term"),
-                            said.getLong("applied"),
-                            said.getLong("lag"),
-                            said.hasPath("disk_full") && said.getBoolean("disk_full")));
+                            status.getString("role"),
+                            status.getString("leader"),
+                            status.getBoolean("ready"),
+                            status.getLong("term"),
+                            status.getLong("applied"),
+                            status.getLong("lag"),
+                            status.hasPath("disk_full") && status.getBoolean("disk_full")));
         } catch (ConfigException _) {
             // Something else listens there.
             return Optional.empty();

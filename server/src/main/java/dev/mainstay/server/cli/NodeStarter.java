@@ -10,7 +10,7 @@ public interface NodeStarter {
 
     /// Writes the `bootstrap` file into an empty data directory. Without it, a node refuses to
     /// start on an empty disk.
-    void permit(Path dataDirectory, BootstrapOptions bootstrap) throws IOException;
+    void writeBootstrap(Path dataDirectory, BootstrapOptions bootstrap) throws IOException;
 
     /// Restores a backup into an empty data directory, for the member of a new cluster that
     /// `bootstrap` describes. After a failure the directory is unchanged.

@@ -32,7 +32,7 @@ final class NodeTable {
         table.lines().forEach(Cli::print);
         remarks.forEach(Cli::print);
         if (stopped < nodes.size() && down * 2 >= nodes.size()) {
-            Cli.print(LocalRecovery.WAY_OUT);
+            Cli.print(LocalRecovery.NO_MAJORITY_HINT);
         }
         if (!isLed) {
             return 1;
@@ -43,7 +43,7 @@ final class NodeTable {
     private void add(ClusterNode node) throws CommandFailure, IOException {
         var state = node.state();
         var process = node.process();
-        var report = state == OsProcess.State.RUNNING ? node.ask() : NodeReport.NONE;
+        var report = state == OsProcess.State.RUNNING ? node.report() : NodeReport.NONE;
         table.add(
                 node.name(),
                 switch (state) {

@@ -19,11 +19,11 @@ final class OwnCertificates {
     ///
     /// @param isWanted create it even if they cannot
     /// @return whether one was created
-    static boolean found(NodeConfig config, boolean isWanted) throws IOException {
+    static boolean createAuthority(NodeConfig config, boolean isWanted) throws IOException {
         boolean isGiven = config.security().certificate() != null;
         boolean isThere = CertificateAuthority.open(config.directory()).hasKeys();
         if (!isGiven && !isThere && (isWanted || config.isOpenToAll())) {
-            var _ = CertificateAuthority.found(config.directory());
+            var _ = CertificateAuthority.create(config.directory());
             LoggerFactory.getLogger(OwnCertificates.class)
                     .info("a new authority vouches for this cluster's nodes: mainstay token");
             return true;
@@ -54,9 +54,9 @@ final class OwnCertificates {
         var channel = Grpc.newChannelBuilder(address, credentials).build();
         try {
             var keys = CertificateAuthority.newKeys();
-            var said =
+            var joinFiles =
                     JoinService.requestCertificate(channel, config.name(), host, keys.getPublic());
-            var _ = CertificateAuthority.adopt(config.directory(), said, keys.getPrivate());
+            var _ = CertificateAuthority.adopt(config.directory(), joinFiles, keys.getPrivate());
         } catch (StatusRuntimeException e) {
             throw new CommandFailure(ConnectionErrors.of(address, e));
         } finally {

@@ -82,7 +82,7 @@ final class RecoverCommand implements Callable<Integer> {
             // The authority's keys may have been lost with the other members.
             if (isDone
                     && CertificateAuthority.isIn(config.directory())
-                    && OwnCertificates.found(config, true)) {
+                    && OwnCertificates.createAuthority(config, true)) {
                 Cli.print(
                         "The keys of the authority were not here, so there is a new one. Clients need its %s."
                                 .formatted(

@@ -43,7 +43,7 @@ final class RemoteAdmin implements AutoCloseable {
     private static final long ADD_SECONDS_MAX = 86_400;
 
     /// Transient errors, such as no leader or another change in progress.
-    private static final Set<Status.Code> PASSING =
+    private static final Set<Status.Code> TRANSIENT =
             Set.of(
                     Status.Code.UNAVAILABLE,
                     Status.Code.FAILED_PRECONDITION,
@@ -145,7 +145,7 @@ final class RemoteAdmin implements AutoCloseable {
     /// strict, to find an announcement that was just made through another node.
     OptionalLong announced(String raftAddress) throws CommandFailure, InterruptedException {
         var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-        var list = whenItPasses(() -> cluster().memberList(request));
+        var list = withRetries(() -> cluster().memberList(request));
         return list.getMembersList().stream()
                 .filter(m -> m.getName().isEmpty())
                 .filter(m -> m.getPeerURLsList().stream().anyMatch(u -> names(u, raftAddress)))
@@ -173,16 +173,16 @@ final class RemoteAdmin implements AutoCloseable {
         return peerUrl.replaceFirst("^https?://", "").equals(address);
     }
 
-    private interface Asking<T> {
+    private interface Call<T> {
         T ask();
     }
 
     /// Runs a call, and retries it after transient errors.
-    private <T> T whenItPasses(Asking<T> asking) throws CommandFailure, InterruptedException {
+    private <T> T withRetries(Call<T> call) throws CommandFailure, InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CHANGE_SECONDS_MAX);
         while (true) {
             try {
-                return asking.ask();
+                return call.ask();
             } catch (StatusRuntimeException e) {
                 waitOrFail(e, deadline);
             }
@@ -191,7 +191,7 @@ final class RemoteAdmin implements AutoCloseable {
 
     private void waitOrFail(StatusRuntimeException e, long deadline)
             throws CommandFailure, InterruptedException {
-        if (!PASSING.contains(e.getStatus().getCode()) || System.nanoTime() - deadline > 0) {
+        if (!TRANSIENT.contains(e.getStatus().getCode()) || System.nanoTime() - deadline > 0) {
             throw failure(e);
         }
         var why = String.valueOf(failure(e).getMessage());
@@ -208,9 +208,9 @@ final class RemoteAdmin implements AutoCloseable {
     }
 
     /// @param precondition checked before each attempt; throws if the member can no longer join
-    void add(Member add, Condition isWorthIt) throws CommandFailure, InterruptedException {
+    void add(Member add, Condition precondition) throws CommandFailure, InterruptedException {
         var request = ChangeMembersRequest.newBuilder().setAdd(newMember(add)).build();
-        change(request, () -> isWorthIt.holds() && !has(add.id().number()), ADD_SECONDS_MAX);
+        change(request, () -> precondition.holds() && !has(add.id().number()), ADD_SECONDS_MAX);
     }
 
     /// Removes all members of this name, including those left by earlier attempts.

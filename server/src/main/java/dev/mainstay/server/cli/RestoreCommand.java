@@ -85,7 +85,7 @@ final class RestoreCommand implements Callable<Integer> {
         if (asked.directory != null) {
             var folder = new ClusterFolder(asked.directory.toAbsolutePath().normalize());
             return new LocalCluster(folder, starter, LaunchCommand.ofThisProcess())
-                    .start(new LocalCluster.Wish(nodes, basePort, Map.of(), file));
+                    .start(new LocalCluster.StartOptions(nodes, basePort, Map.of(), file));
         }
         if (asked.config != null) {
             restore(asked.config);
@@ -112,7 +112,7 @@ final class RestoreCommand implements Callable<Integer> {
                     file,
                     config.directory(),
                     new BootstrapOptions(group, self.id(), List.of(self)));
-            if (OwnCertificates.found(config, isEncrypted)) {
+            if (OwnCertificates.createAuthority(config, isEncrypted)) {
                 Cli.print(
                         "A backup holds no private keys, so the cluster has a new certificate authority. Clients need its %s, and new certificates: mainstay certificate NAME --config %s"
                                 .formatted(

@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
 final class ServerCommand implements Callable<Integer> {
 
     private static final Duration ADDED_MAX = Duration.ofSeconds(30);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final int START_FAILED = 1;
-    private static final Set<String> NOTHING =
+    private static final Set<String> LEFTOVER_FILES =
             Set.of(
                     DirectoryLock.FILE,
                     "bootstrap.new",
@@ -98,17 +98,17 @@ final class ServerCommand implements Callable<Integer> {
         if ((token != null && join == null) || (isEncrypted && !isFirst)) {
             throw new CommandFailure("--token belongs to --join, and --tls to --init");
         }
-        var told = ConfigLoader.load(file);
-        PortCheck.check(told);
+        var loaded = ConfigLoader.load(file);
+        PortCheck.check(loaded);
         Journal.open();
-        try (var _ = DirectoryLock.take(told.directory())) {
-            closeToOthers(told);
+        try (var _ = DirectoryLock.take(loaded.directory())) {
+            closeToOthers(loaded);
             if (join != null && token != null) {
-                OwnCertificates.fetch(told, join, token);
-            } else if (isFirst && isNew(told)) {
-                OwnCertificates.found(told, isEncrypted);
+                OwnCertificates.fetch(loaded, join, token);
+            } else if (isFirst && isNew(loaded)) {
+                OwnCertificates.createAuthority(loaded, isEncrypted);
             }
-            var config = OwnCertificates.use(told);
+            var config = OwnCertificates.use(loaded);
             if (join != null) {
                 runJoining(config, join);
             } else {
@@ -127,9 +127,9 @@ final class ServerCommand implements Callable<Integer> {
                     config.directory() + " has its data already: --init is for the first start");
         }
         if (isFirst && isNew(config)) {
-            NewCluster.requireDoors(config);
+            NewCluster.requireNotExposed(config);
             var self = MemberAddresses.newMember(config);
-            starter.permit(
+            starter.writeBootstrap(
                     config.directory(),
                     new BootstrapOptions(MemberAddresses.newNumber(), self.id(), List.of(self)));
         }
@@ -146,7 +146,7 @@ final class ServerCommand implements Callable<Integer> {
                 requireReachable(config, remote);
                 remote.requireUnused(MemberAddresses.newMember(config).raftAddress());
                 var self = joining(config, remote);
-                starter.permit(
+                starter.writeBootstrap(
                         config.directory(), new BootstrapOptions(remote.group(), self, List.of()));
             } else {
                 requireSameGroup(config, remote);
@@ -197,7 +197,7 @@ final class ServerCommand implements Callable<Integer> {
                 if (System.nanoTime() - deadline > 0) {
                     throw why;
                 }
-                Thread.sleep(LOOK_EVERY);
+                Thread.sleep(POLL_INTERVAL);
             }
         }
     }
@@ -248,7 +248,7 @@ final class ServerCommand implements Callable<Integer> {
     /// start leaves behind, and `lost+found`.
     static boolean isNew(NodeConfig config) throws IOException {
         try (var files = Files.list(config.directory())) {
-            return files.allMatch(f -> NOTHING.contains(f.getFileName().toString()));
+            return files.allMatch(f -> LEFTOVER_FILES.contains(f.getFileName().toString()));
         }
     }
 }

@@ -47,9 +47,9 @@ final class TokenCommand implements Callable<Integer> {
     public Integer call() throws CommandFailure, BadConfig, IOException {
         if (isRotating) {
             var _ = authority(file);
-            var _ = CertificateAuthority.found(ConfigLoader.load(file).directory());
+            var _ = CertificateAuthority.create(ConfigLoader.load(file).directory());
         } else if (isNew) {
-            OwnCertificates.found(ConfigLoader.load(file), true);
+            OwnCertificates.createAuthority(ConfigLoader.load(file), true);
         }
         Cli.print(authority(file).token(JoinToken.LIFE).text());
         return 0;

@@ -67,7 +67,7 @@ final class WarmupCommand implements Callable<Integer> {
         for (int node = 0; node < NODES; node++) {
             var config = configs.get(node);
             Files.createDirectories(config.directory());
-            starter.permit(
+            starter.writeBootstrap(
                     config.directory(),
                     new BootstrapOptions(group, members.get(node).id(), members));
             starter.start(config);
@@ -76,7 +76,7 @@ final class WarmupCommand implements Callable<Integer> {
 
     private static void awaitReady(NodeConfig config) throws CommandFailure, InterruptedException {
         long begin = System.nanoTime();
-        while (NodeReport.ask(config).filter(NodeReport::isReady).isEmpty()) {
+        while (NodeReport.fetch(config).filter(NodeReport::isReady).isEmpty()) {
             if (System.nanoTime() - begin > READY.toNanos()) {
                 throw new CommandFailure("the node is not ready after " + READY.toSeconds() + " s");
             }

@@ -89,13 +89,13 @@ final class WarmupLoad {
         watched.setPrevKv(true).setProgressNotify(true);
         try {
             WatchGrpc.newStub(channel)
-                    .watch(new Unheard<>())
+                    .watch(new IgnoringObserver<>())
                     .onNext(WatchRequest.newBuilder().setCreateRequest(watched).build());
             var leases = LeaseGrpc.newBlockingStub(channel);
             long lease =
                     leases.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build()).getID();
             LeaseGrpc.newStub(channel)
-                    .leaseKeepAlive(new Unheard<>())
+                    .leaseKeepAlive(new IgnoringObserver<>())
                     .onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
             var kv = KVGrpc.newBlockingStub(channel);
             var page = RangeRequest.newBuilder().setKey(prefix).setRangeEnd(end).setLimit(10);
@@ -109,7 +109,7 @@ final class WarmupLoad {
         }
     }
 
-    private static final class Unheard<T> implements StreamObserver<T> {
+    private static final class IgnoringObserver<T> implements StreamObserver<T> {
 
         @Override
         public void onNext(T answer) {}

@@ -78,25 +78,25 @@ final class WarmupSql {
         try (var socket = new Socket(host, port)) {
             socket.setSoTimeout(SECONDS_MAX * 1_000);
             var client = new WarmupSql(socket);
-            client.signOn();
-            client.say(STATEMENTS);
+            client.logIn();
+            client.runSimple(STATEMENTS);
             for (int id = 0; id < 100; id++) {
                 client.runPrepared("SELECT * FROM warmup WHERE id = $1::int", Integer.toString(id));
             }
             client.runPrepared("INSERT INTO warmup (id, name) VALUES ($1, '')", "0");
-            client.say(List.of("DROP TABLE warmup"));
-            client.say(SWITCHOVER);
+            client.runSimple(List.of("DROP TABLE warmup"));
+            client.runSimple(SWITCHOVER);
         }
     }
 
-    private void say(List<String> statements) throws IOException {
+    private void runSimple(List<String> statements) throws IOException {
         for (var statement : statements) {
             send('Q', statement, "");
             awaitReady();
         }
     }
 
-    private void signOn() throws IOException {
+    private void logIn() throws IOException {
         var said = (String.join("\0", STARTUP) + "\0\0").getBytes(StandardCharsets.US_ASCII);
         out.writeInt(said.length + 8);
         out.writeInt(PROTOCOL);

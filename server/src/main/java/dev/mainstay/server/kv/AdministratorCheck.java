@@ -62,7 +62,7 @@ record AdministratorCheck(AccountStore book, Gateway gateway, Authenticators doo
         if (from == null || !from.isLoopbackAddress() || origin.shown() != null) {
             return false;
         }
-        if (doorkeeper.hostFile() != null && !mayBlock) {
+        if (doorkeeper.hbaFile() != null && !mayBlock) {
             throw new OnDisk();
         }
         return book.superusers().stream()

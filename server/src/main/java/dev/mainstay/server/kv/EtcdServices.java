@@ -42,7 +42,7 @@ public final class EtcdServices {
         this.limits = limits;
         this.gateway = gateway;
         this.book = new AccountStore(gateway, sql, limits.requestTimeout().toNanos());
-        var signOns = new PasswordChecks(book, authenticators.attempts());
+        var signOns = new PasswordChecks(book, authenticators.throttle());
         this.access = new AccessGuard(book, gateway, authenticators);
         this.monitors = new AccountMonitors(book, signOns, authenticators);
         this.services =

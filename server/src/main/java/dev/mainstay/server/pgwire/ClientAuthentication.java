@@ -3,11 +3,11 @@ package dev.mainstay.server.pgwire;
 import dev.mainstay.server.security.Audit;
 import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.ScramExchange;
+import dev.mainstay.server.security.ScramExchange.BindingFailure;
 import dev.mainstay.server.security.ScramExchange.Malformed;
-import dev.mainstay.server.security.ScramExchange.Misbound;
 import dev.mainstay.server.security.hba.HbaRule;
 import dev.mainstay.server.security.hba.HbaRule.Certificate;
-import dev.mainstay.server.security.hba.HbaRule.Guest;
+import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.sql.access.ScramSecret;
 import dev.mainstay.sql.catalog.CatalogView;
 import dev.mainstay.sql.catalog.CatalogView.Role;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// PostgreSQL's counterpart is `auth.c`.
 final class ClientAuthentication {
 
-    private static final String PORT_NAME = "sql";
+    private static final String API = "sql";
     private static final int OK = 0;
     private static final int PASSWORD = 3;
     private static final int SASL = 10;
@@ -55,22 +55,22 @@ final class ClientAuthentication {
     /// Runs the authentication exchange, and returns the client's role.
     ///
     /// @param rule null if no rule matches the client
-    Role authenticate(Guest client, @Nullable HbaRule rule, CatalogView catalog)
+    Role authenticate(Client client, @Nullable HbaRule rule, CatalogView catalog)
             throws IOException {
         var from = client.address().getHostAddress();
         try {
             var role = verify(client, rule, catalog);
-            throttle.succeeded(PORT_NAME, client.user(), from, rule == null ? "" : rule.method());
+            throttle.succeeded(API, client.user(), from, rule == null ? "" : rule.method());
             out.begin('R').putInt(OK).finish();
             return role;
         } catch (SqlException e) {
             var why = String.valueOf(e.getMessage());
             if (e.state() != SqlState.INVALID_PASSWORD) {
-                Audit.refused(PORT_NAME, client.user(), from, why);
+                Audit.refused(API, client.user(), from, why);
                 throw e;
             }
             try {
-                throttle.failed(PORT_NAME, client.user(), from, why);
+                throttle.failed(API, client.user(), from, why);
             } catch (InterruptedException _) {
                 throw new InterruptedIOException("the node stops");
             }
@@ -78,7 +78,7 @@ final class ClientAuthentication {
         }
     }
 
-    private Role verify(Guest client, @Nullable HbaRule rule, CatalogView catalog)
+    private Role verify(Client client, @Nullable HbaRule rule, CatalogView catalog)
             throws IOException {
         if (rule == null) {
             throw refused("no pg_hba.conf entry for " + described(client));
@@ -107,7 +107,7 @@ final class ClientAuthentication {
         return role;
     }
 
-    private static String described(Guest client) {
+    private static String described(Client client) {
         return "host \"%s\", user \"%s\", database \"%s\", %s"
                 .formatted(
                         client.address().getHostAddress(),
@@ -144,7 +144,7 @@ final class ClientAuthentication {
             require(exchange(user, secret(role)), rule, user);
         } catch (Malformed e) {
             throw MessageReader.violation(String.valueOf(e.getMessage()));
-        } catch (Misbound e) {
+        } catch (BindingFailure e) {
             throw refused(String.valueOf(e.getMessage()));
         }
     }
@@ -174,7 +174,7 @@ final class ClientAuthentication {
     }
 
     private boolean exchange(String user, @Nullable ScramSecret secret)
-            throws IOException, Malformed, Misbound {
+            throws IOException, Malformed, BindingFailure {
         out.begin('R').putInt(SASL);
         if (endPoint != null) {
             out.put(ScramExchange.BOUND.getBytes(StandardCharsets.US_ASCII)).put(0);

@@ -129,13 +129,13 @@ final class PgConnection implements Runnable {
         var catalog = sessions.look();
         clientChain = encryption.clientChain();
         var attempt =
-                new HbaRule.Guest(
+                new HbaRule.Client(
                         address,
                         encryption.isOn(),
                         startup.user(),
                         startup.database(),
                         name -> isMember(catalog, startup.user(), name));
-        var name = JoinToken.isShown(clientChain) ? null : Tls.commonName(clientChain);
+        var name = JoinToken.isToken(clientChain) ? null : Tls.commonName(clientChain);
         var role =
                 new ClientAuthentication(in, out, port.throttle(), name, encryption.endPoint())
                         .authenticate(attempt, port.rule(attempt), catalog);

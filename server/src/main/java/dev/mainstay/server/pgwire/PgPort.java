@@ -4,7 +4,7 @@ import dev.mainstay.server.security.LoginThrottle;
 import dev.mainstay.server.security.Tls;
 import dev.mainstay.server.security.hba.HbaFile;
 import dev.mainstay.server.security.hba.HbaRule;
-import dev.mainstay.server.security.hba.HbaRule.Guest;
+import dev.mainstay.server.security.hba.HbaRule.Client;
 import dev.mainstay.server.security.hba.HbaRules;
 import dev.mainstay.server.telemetry.FileHandles;
 import dev.mainstay.sql.session.Sessions;
@@ -114,7 +114,7 @@ public final class PgPort implements AutoCloseable {
         }
 
         /// Returns the rule for a client; null if none matches.
-        private @Nullable HbaRule rule(Guest client) {
+        private @Nullable HbaRule rule(Client client) {
             if (file != null) {
                 return file.rules().find(client);
             }
@@ -215,7 +215,7 @@ public final class PgPort implements AutoCloseable {
         leaderWait.run();
     }
 
-    @Nullable HbaRule rule(Guest client) {
+    @Nullable HbaRule rule(Client client) {
         return auth.rule(client);
     }
 

@@ -58,7 +58,7 @@ final class PgTls {
             throw new ProtocolViolation("TLS is not configured");
         }
         var secure = tls.accept(socket, read);
-        secure.setWantClientAuth(tls.asksClients());
+        secure.setWantClientAuth(tls.requiresClientCertificate());
         var parameters = secure.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {PROTOCOL});
         secure.setSSLParameters(parameters);
@@ -71,7 +71,7 @@ final class PgTls {
 
     /// Returns the client's certificate chain; null if it sent none.
     X509Certificate @Nullable [] clientChain() {
-        return secured == null ? null : Tls.shown(secured.getSession());
+        return secured == null ? null : Tls.peerChain(secured.getSession());
     }
 
     /// See [Tls#endPoint]; null in plain text.

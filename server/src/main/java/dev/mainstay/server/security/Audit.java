@@ -9,17 +9,17 @@ import org.slf4j.LoggerFactory;
 public final class Audit {
 
     private static final Logger LOG = LoggerFactory.getLogger("mainstay.audit");
-    private static final int SAID_CHARS_MAX = 200;
+    private static final int QUOTED_CHARS_MAX = 200;
 
     private Audit() {}
 
     /// @param api `sql`, `etcd` or `http`
-    public static void signedOn(String door, String user, String from, String method) {
-        LOG.info("signed on: user={} door={} from={} by={}", quoted(user), door, from, method);
+    public static void loggedIn(String api, String user, String from, String method) {
+        LOG.info("signed on: user={} door={} from={} by={}", quoted(user), api, from, method);
     }
 
-    public static void refused(String door, String user, String from, String why) {
-        LOG.warn("refused: user={} door={} from={} why={}", quoted(user), door, from, quoted(why));
+    public static void refused(String api, String user, String from, String why) {
+        LOG.warn("refused: user={} door={} from={} why={}", quoted(user), api, from, quoted(why));
     }
 
     /// @param user who made the change; null if the caller needed no user name
@@ -27,21 +27,21 @@ public final class Audit {
         LOG.info("change: {} user={} from={}", what, user == null ? "-" : quoted(user), from);
     }
 
-    static void leavesOut(int lines) {
+    static void suppressed(int lines) {
         LOG.warn("left out: what follows {} lines of one kind within a minute", lines);
     }
 
     /// Quotes, escapes and truncates a client's text, so that it cannot forge log lines.
-    public static String quoted(String said) {
+    public static String quoted(String input) {
         var text = new StringBuilder("\"");
-        for (int i = 0; i < Math.min(said.length(), SAID_CHARS_MAX); i++) {
-            char c = said.charAt(i);
+        for (int i = 0; i < Math.min(input.length(), QUOTED_CHARS_MAX); i++) {
+            char c = input.charAt(i);
             if (c < ' ' || c == 0x7F || c == '"' || c == '\\' || c == '\u2028' || c == '\u2029') {
                 text.append(String.format("\\u%04x", (int) c));
             } else {
                 text.append(c);
             }
         }
-        return text.append(said.length() > SAID_CHARS_MAX ? "…\"" : "\"").toString();
+        return text.append(input.length() > QUOTED_CHARS_MAX ? "…\"" : "\"").toString();
     }
 }

@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
 /// @param operator null if no command can read the node's directory
 /// @param hbaFile null if SQL's default rules apply
 public record Authenticators(
-        LoginThrottle attempts,
+        LoginThrottle throttle,
         @Nullable Tls tls,
         boolean isTlsRequired,
         @Nullable OperatorKey operator,
-        @Nullable HbaFile hostFile) {
+        @Nullable HbaFile hbaFile) {
 
     public boolean isOperator(@Nullable String key) {
-        return operator != null && operator.isGiven(key);
+        return operator != null && operator.matches(key);
     }
 
     /// Returns whether a certificate certainly belongs to a node, and not to a client.
-    public boolean isMember(X509Certificate @Nullable [] shown) {
-        return tls != null && tls.knowsMembers() && mayBeMember(shown);
+    public boolean isMember(X509Certificate @Nullable [] chain) {
+        return tls != null && tls.hasMemberAuthority() && mayBeMember(chain);
     }
 
     /// Returns whether a node could have this certificate. Without a separate authority for
     /// members, some client certificates pass too.
-    public boolean mayBeMember(X509Certificate @Nullable [] shown) {
-        return shown != null && tls != null && tls.isMember(shown);
+    public boolean mayBeMember(X509Certificate @Nullable [] chain) {
+        return chain != null && tls != null && tls.isMember(chain);
     }
 
     /// Returns whether nodes must present certificates to each other.
@@ -43,12 +43,12 @@ public record Authenticators(
     /// Returns whether SQL admits this user from this address without a password or a certificate.
     /// Blocks if [#hbaFile] contains host names.
     public boolean isTrustedBySql(String user, InetAddress from, boolean isEncrypted) {
-        var rules = hostFile == null ? HbaRules.STANDARD : hostFile.rules();
+        var rules = hbaFile == null ? HbaRules.STANDARD : hbaFile.rules();
         // Memberships in roles are not known here, so the answer must not depend on them.
         for (boolean hasRoles : new boolean[] {true, false}) {
             var rule =
                     rules.find(
-                            new HbaRule.Guest(from, isEncrypted, user, "postgres", _ -> hasRoles));
+                            new HbaRule.Client(from, isEncrypted, user, "postgres", _ -> hasRoles));
             if (rule == null
                     || !rule.method().equals("trust")
                     || rule.certificate() != HbaRule.Certificate.NONE) {

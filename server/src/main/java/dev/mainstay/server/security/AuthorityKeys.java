@@ -21,7 +21,7 @@ public record AuthorityKeys(Path folder) {
     private static final List<String> FILES =
             List.of(CERTIFICATES, "clients.crt", "clients.key", KEY);
 
-    public boolean areHere() {
+    public boolean arePresent() {
         return Files.exists(folder.resolve(KEY));
     }
 
@@ -51,8 +51,8 @@ public record AuthorityKeys(Path folder) {
     /// Returns whether this member needs the keys of the authority with these certificates: it is
     /// the member's authority and the keys are missing, or it is a successor.
     public boolean wants(String certificates) throws IOException {
-        int place = blocks(certificates).indexOf(blocks(certificates()).getFirst());
-        return place > 0 || (place == 0 && !areHere());
+        int index = blocks(certificates).indexOf(blocks(certificates()).getFirst());
+        return index > 0 || (index == 0 && !arePresent());
     }
 
     private static List<String> blocks(String pem) {

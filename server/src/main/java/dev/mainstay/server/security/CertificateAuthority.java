@@ -43,7 +43,7 @@ public final class CertificateAuthority {
     private static final String SELF = "node";
 
     /// The files that a new member receives. Writing the last one completes them.
-    private static final List<String> SAID = List.of("ca.crt", "clients.crt", "node.crt");
+    private static final List<String> JOIN_FILES = List.of("ca.crt", "clients.crt", "node.crt");
 
     private final Path folder;
 
@@ -61,7 +61,7 @@ public final class CertificateAuthority {
 
     /// Returns whether this member can issue certificates.
     public boolean hasKeys() {
-        return keys().areHere();
+        return keys().arePresent();
     }
 
     public AuthorityKeys keys() {
@@ -79,7 +79,7 @@ public final class CertificateAuthority {
     }
 
     /// Creates a new authority. Certificates of an earlier one stay trusted.
-    public static CertificateAuthority found(Path directory) throws IOException {
+    public static CertificateAuthority create(Path directory) throws IOException {
         var number = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         var files = new LinkedHashMap<String, String>();
         try {
@@ -112,7 +112,7 @@ public final class CertificateAuthority {
             DurableFiles.deleteTree(into);
             PrivateFiles.createFolder(directory);
             PrivateFiles.createFolder(into);
-            PemFiles.giveAway(into);
+            PemFiles.chownToFolderOwner(into);
         }
         for (var file : files.entrySet()) {
             PrivateFiles.replace(into.resolve(file.getKey()), file.getValue());
@@ -126,13 +126,14 @@ public final class CertificateAuthority {
 
     /// Issues a certificate for a new member's key. Returns it with the CA certificates, by file
     /// name.
-    public Map<String, String> vouch(String node, String host, byte[] key) throws IOException {
+    public Map<String, String> issueForNode(String node, String host, byte[] key)
+            throws IOException {
         try {
             var owner = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(key));
             return Map.of(
-                    SAID.get(0), Files.readString(folder.resolve(SAID.get(0))),
-                    SAID.get(1), Files.readString(folder.resolve(SAID.get(1))),
-                    SAID.get(2), chain(node, host, owner));
+                    JOIN_FILES.get(0), Files.readString(folder.resolve(JOIN_FILES.get(0))),
+                    JOIN_FILES.get(1), Files.readString(folder.resolve(JOIN_FILES.get(1))),
+                    JOIN_FILES.get(2), chain(node, host, owner));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException("no certificate could be made: " + e.getMessage(), e);
         }
@@ -148,13 +149,13 @@ public final class CertificateAuthority {
 
     /// Stores the files that another member has issued for this key.
     public static CertificateAuthority adopt(
-            Path directory, Map<String, String> said, PrivateKey key) throws IOException {
-        if (!said.keySet().containsAll(SAID)) {
+            Path directory, Map<String, String> joinFiles, PrivateKey key) throws IOException {
+        if (!joinFiles.keySet().containsAll(JOIN_FILES)) {
             throw new IOException("the other node did not say what a new member needs");
         }
         var files = new LinkedHashMap<String, String>();
         files.put(SELF + ".key", PemFiles.text(key));
-        SAID.forEach(name -> files.put(name, said.get(name)));
+        JOIN_FILES.forEach(name -> files.put(name, joinFiles.get(name)));
         // Keys that were here belong to an earlier authority; the other members offer the newest.
         Files.deleteIfExists(directory.resolve(FOLDER).resolve(NODES + ".key"));
         // Delete the certificate first: after a crash, a key without a certificate is requested
@@ -173,11 +174,11 @@ public final class CertificateAuthority {
         var known = PemFiles.certificates(certificate).getFirst();
         var half = Instant.now().plus(NODE_LIFE.dividedBy(2));
         return known.getNotAfter().toInstant().isAfter(half)
-                && names(known).contains(written(host))
-                && isBy(known, NODES);
+                && names(known).contains(canonicalHost(host))
+                && isIssuedBy(known, NODES);
     }
 
-    private boolean isBy(X509Certificate certificate, String authority) throws IOException {
+    private boolean isIssuedBy(X509Certificate certificate, String authority) throws IOException {
         try {
             certificate.verify(certificate(authority).getPublicKey());
             return true;
@@ -196,12 +197,13 @@ public final class CertificateAuthority {
             // Delete the certificate first: after a crash, a key without a certificate is replaced.
             Files.deleteIfExists(certificate);
             PrivateFiles.replace(key, PemFiles.text(keys.getPrivate()));
-            var said = vouch(node, host, keys.getPublic().getEncoded());
-            remember(said);
-            PrivateFiles.replace(certificate, Objects.requireNonNull(said.get("node.crt")));
+            var joinFiles = issueForNode(node, host, keys.getPublic().getEncoded());
+            remember(joinFiles);
+            PrivateFiles.replace(certificate, Objects.requireNonNull(joinFiles.get("node.crt")));
         }
         if (!Files.exists(certificate)
-                || !names(PemFiles.certificates(certificate).getFirst()).contains(written(host))) {
+                || !names(PemFiles.certificates(certificate).getFirst())
+                        .contains(canonicalHost(host))) {
             throw new IOException(
                     ("this node has no certificate for %s: start it with --join and --token, once,"
                                     + " as a new member")
@@ -233,7 +235,7 @@ public final class CertificateAuthority {
     }
 
     /// Returns a host in the form in which certificates report addresses.
-    private static String written(String host) {
+    private static String canonicalHost(String host) {
         try {
             return InetAddress.ofLiteral(host).getHostAddress();
         } catch (IllegalArgumentException e) {
@@ -255,12 +257,12 @@ public final class CertificateAuthority {
     }
 
     /// Issues a client certificate, and writes it into a folder with its key and `ca.crt`.
-    public void admit(String client, Path into) throws IOException {
+    public void issueForClient(String client, Path into) throws IOException {
         try {
             var made = issuer(CLIENTS).issueClient(client, CLIENT_LIFE);
             if (!Files.exists(into)) {
                 PrivateFiles.createFolder(into);
-                PemFiles.giveAway(into);
+                PemFiles.chownToFolderOwner(into);
             }
             var key = into.resolve(client + ".key");
             var certificate = into.resolve(client + ".crt");
@@ -270,7 +272,7 @@ public final class CertificateAuthority {
             Files.writeString(certificate, PemFiles.text(made.certificate()));
             Files.writeString(authority, Files.readString(folder.resolve(NODES + ".crt")));
             for (var file : List.of(key, certificate, authority)) {
-                PemFiles.giveAway(file);
+                PemFiles.chownToFolderOwner(file);
             }
         } catch (GeneralSecurityException e) {
             throw new IOException("no certificate could be made: " + e.getMessage(), e);
@@ -279,8 +281,8 @@ public final class CertificateAuthority {
 
     /// Keeps a copy of the certificate from [#issueForNode], so that it can be revoked when its
     /// host is gone.
-    public void remember(Map<String, String> said) throws IOException {
-        remember(Objects.requireNonNull(said.get(SELF + ".crt")));
+    public void remember(Map<String, String> joinFiles) throws IOException {
+        remember(Objects.requireNonNull(joinFiles.get(SELF + ".crt")));
     }
 
     private void remember(String chain) throws IOException {
@@ -291,7 +293,7 @@ public final class CertificateAuthority {
             var whose = String.valueOf(Tls.commonName(new X509Certificate[] {issued}));
             var name =
                     "%.63s.%.8s.crt".formatted(whose.replaceAll("[^\\w@.-]", "_"), serial(issued));
-            PemFiles.keep(folder.resolve("issued"), name, bytes);
+            PemFiles.writeAtomically(folder.resolve("issued"), name, bytes);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot read a certificate: " + e.getMessage(), e);
         }
@@ -318,8 +320,8 @@ public final class CertificateAuthority {
         if (Files.exists(own) && revoked.equals(PemFiles.certificates(own).getFirst())) {
             throw new IOException(file + " is this node's own: it would shut itself out");
         }
-        var by = isBy(revoked, NODES) ? NODES : CLIENTS;
-        if (!isBy(revoked, by)) {
+        var by = isIssuedBy(revoked, NODES) ? NODES : CLIENTS;
+        if (!isIssuedBy(revoked, by)) {
             throw new IOException(file + " was not made with the keys in " + folder);
         }
         try {
@@ -338,9 +340,9 @@ public final class CertificateAuthority {
             // After a rotation, this node presents the old authority's certificate until it
             // restarts.
             var own = folder.resolve(SELF + ".crt");
-            var shown =
+            var presented =
                     Files.exists(own) ? PemFiles.certificates(own).getLast() : certificate(NODES);
-            return JoinToken.of(shown, issuer(CLIENTS).issueClient(name, life));
+            return JoinToken.of(presented, issuer(CLIENTS).issueClient(name, life));
         } catch (GeneralSecurityException e) {
             throw new IOException("no token could be made: " + e.getMessage(), e);
         }
@@ -348,9 +350,9 @@ public final class CertificateAuthority {
 
     /// Returns the number of the token with this certificate; null if it is not a token of this
     /// authority.
-    public @Nullable String token(X509Certificate shown) throws IOException {
-        var chain = new X509Certificate[] {shown};
-        return JoinToken.isShown(chain) && isBy(shown, CLIENTS)
+    public @Nullable String token(X509Certificate presented) throws IOException {
+        var chain = new X509Certificate[] {presented};
+        return JoinToken.isToken(chain) && isIssuedBy(presented, CLIENTS)
                 ? String.valueOf(Tls.commonName(chain)).substring(JoinToken.PREFIX.length())
                 : null;
     }

@@ -37,7 +37,7 @@ public record JoinToken(byte[] authority, X509Certificate certificate, byte[] ke
     private static final char[] NO_PASSWORD = {};
 
     /// Returns whether a chain is a token's certificate. Its holder may join, and do nothing else.
-    public static boolean isShown(X509Certificate @Nullable [] chain) {
+    public static boolean isToken(X509Certificate @Nullable [] chain) {
         var name = Tls.commonName(chain);
         return name != null && name.startsWith(PREFIX);
     }
@@ -52,9 +52,9 @@ public record JoinToken(byte[] authority, X509Certificate certificate, byte[] ke
 
     public String text() {
         try {
-            var shown = certificate.getEncoded();
-            var all = ByteBuffer.allocate(HASH_BYTES + 1 + key.length + shown.length);
-            all.put(authority).put((byte) key.length).put(key).put(shown);
+            var encoded = certificate.getEncoded();
+            var all = ByteBuffer.allocate(HASH_BYTES + 1 + key.length + encoded.length);
+            all.put(authority).put((byte) key.length).put(key).put(encoded);
             return Base64.getUrlEncoder().withoutPadding().encodeToString(all.array());
         } catch (CertificateException e) {
             throw new IllegalStateException(e);
@@ -68,9 +68,9 @@ public record JoinToken(byte[] authority, X509Certificate certificate, byte[] ke
             all.get(authority);
             var key = new byte[all.get() & 0xFF];
             all.get(key);
-            var shown = new byte[all.remaining()];
-            all.get(shown);
-            return new JoinToken(authority, CertificateIssuer.parse(shown), key);
+            var encoded = new byte[all.remaining()];
+            all.get(encoded);
+            return new JoinToken(authority, CertificateIssuer.parse(encoded), key);
         } catch (RuntimeException | GeneralSecurityException e) {
             throw new IOException("this is no whole token: mainstay token makes one", e);
         }

@@ -28,14 +28,14 @@ public final class LoginThrottle {
                 }
             };
 
-    public void succeeded(String door, String user, String from, String method) {
-        Audit.signedOn(door, user, from, method);
+    public void succeeded(String api, String user, String from, String method) {
+        Audit.loggedIn(api, user, from, method);
     }
 
     /// Audits a failed login, and sleeps until the client may be told.
-    public void failed(String door, String user, String from, String why)
+    public void failed(String api, String user, String from, String why)
             throws InterruptedException {
-        Audit.refused(door, user, from, why);
+        Audit.refused(api, user, from, why);
         Thread.sleep(pauseMillis(from, System.nanoTime()));
     }
 

@@ -9,7 +9,7 @@ public interface MonitorAccess {
     MonitorAccess ANYBODY = (_, _, _) -> true;
 
     /// The message for a caller that is refused.
-    String FOR_WHOM = "for users with the role root or monitor";
+    String DENIED_MESSAGE = "for users with the role root or monitor";
 
     /// @param authorization the HTTP header `Authorization`
     /// @param operator the header [OperatorKey#HEADER]

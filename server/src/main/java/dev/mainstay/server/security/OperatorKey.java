@@ -26,7 +26,7 @@ public final class OperatorKey {
         this.key = key.getBytes(StandardCharsets.US_ASCII);
     }
 
-    public static OperatorKey make(Path directory) throws IOException {
+    public static OperatorKey create(Path directory) throws IOException {
         var random = new byte[BYTES];
         new SecureRandom().nextBytes(random);
         var key = HexFormat.of().formatHex(random);
@@ -43,7 +43,8 @@ public final class OperatorKey {
         }
     }
 
-    public boolean isGiven(@Nullable String said) {
-        return said != null && MessageDigest.isEqual(said.getBytes(StandardCharsets.UTF_8), key);
+    public boolean matches(@Nullable String candidate) {
+        return candidate != null
+                && MessageDigest.isEqual(candidate.getBytes(StandardCharsets.UTF_8), key);
     }
 }

@@ -96,7 +96,7 @@ final class PemFiles {
 
     /// When running as root, gives the file to the owner of its folder, so that the node can read
     /// it.
-    static void giveAway(Path file) throws IOException {
+    static void chownToFolderOwner(Path file) throws IOException {
         var folder = file.toAbsolutePath().getParent();
         if (folder != null && System.getProperty("user.name", "").equals("root")) {
             Files.setOwner(file, Files.getOwner(folder));
@@ -104,14 +104,14 @@ final class PemFiles {
     }
 
     /// Writes a file atomically, and creates its folder if that is missing.
-    static void keep(Path folder, String name, byte[] content) throws IOException {
+    static void writeAtomically(Path folder, String name, byte[] content) throws IOException {
         if (!Files.exists(folder)) {
             PrivateFiles.createFolder(folder);
-            giveAway(folder);
+            chownToFolderOwner(folder);
             DurableFiles.syncDirectory(folder.resolve(".."));
         }
         DurableFiles.replace(folder.resolve(name), content);
-        giveAway(folder.resolve(name));
+        chownToFolderOwner(folder.resolve(name));
     }
 
     static String text(X509Certificate certificate) throws CertificateException {

@@ -47,7 +47,7 @@ public final class PrivateFiles {
             }
             out.force(true);
         }
-        PemFiles.giveAway(file);
+        PemFiles.chownToFolderOwner(file);
     }
 
     /// Writes the file atomically.

@@ -20,7 +20,7 @@ record Revocations(List<X509CRL> lists) {
         var believed = new ArrayList<X509CRL>();
         var given = files.revoked();
         for (var list : given == null ? List.<X509CRL>of() : lists(given)) {
-            if (!isBy(list, authorities)) {
+            if (!isSignedBy(list, authorities)) {
                 throw new IOException(
                         "%s has a list that none of our authorities signed: %s"
                                 .formatted(given, list.getIssuerX500Principal().getName()));
@@ -30,7 +30,9 @@ record Revocations(List<X509CRL> lists) {
         var own = files.revokedFolder();
         for (var file : own == null ? List.<Path>of() : new RevokedFolder(own).files()) {
             // Lists outlive the authority that signed them.
-            lists(file).stream().filter(list -> isBy(list, authorities)).forEach(believed::add);
+            lists(file).stream()
+                    .filter(list -> isSignedBy(list, authorities))
+                    .forEach(believed::add);
         }
         return new Revocations(List.copyOf(believed));
     }
@@ -51,11 +53,11 @@ record Revocations(List<X509CRL> lists) {
         return lists;
     }
 
-    private static boolean isBy(X509CRL list, List<X509Certificate> authorities) {
-        return authorities.stream().anyMatch(authority -> isBy(list, authority));
+    private static boolean isSignedBy(X509CRL list, List<X509Certificate> authorities) {
+        return authorities.stream().anyMatch(authority -> isSignedBy(list, authority));
     }
 
-    private static boolean isBy(X509CRL list, X509Certificate authority) {
+    private static boolean isSignedBy(X509CRL list, X509Certificate authority) {
         if (!list.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
             return false;
         }

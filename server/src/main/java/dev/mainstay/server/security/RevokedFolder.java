@@ -38,6 +38,6 @@ public record RevokedFolder(Path path) {
         if (!NAME.matcher(name).matches()) {
             throw new IOException("no name for a list of revoked certificates: " + name);
         }
-        PemFiles.keep(path, name, list);
+        PemFiles.writeAtomically(path, name, list);
     }
 }

@@ -31,7 +31,7 @@ public final class ScramExchange {
 
     /// The hash of the certificate that the client must have seen; null if channel binding is not
     /// possible.
-    private final byte @Nullable [] shown;
+    private final byte @Nullable [] endPoint;
 
     private final boolean isBound;
     private String nonce = "";
@@ -50,11 +50,11 @@ public final class ScramExchange {
     }
 
     /// Channel binding has failed.
-    public static final class Misbound extends Exception {
+    public static final class BindingFailure extends Exception {
 
         private static final long serialVersionUID = 1;
 
-        Misbound(String message) {
+        BindingFailure(String message) {
             super(message);
         }
     }
@@ -63,15 +63,18 @@ public final class ScramExchange {
     /// @param endPoint the hash of the server's certificate ([Tls#endPoint]), or null
     /// @param isBound whether the client has chosen [#BOUND]
     public ScramExchange(
-            String user, @Nullable ScramSecret secret, byte @Nullable [] shown, boolean isBound) {
-        this.shown = shown;
+            String user,
+            @Nullable ScramSecret secret,
+            byte @Nullable [] endPoint,
+            boolean isBound) {
+        this.endPoint = endPoint;
         this.isBound = isBound;
         this.isMock = secret == null;
         this.secret = secret == null ? ScramSecret.mock(ScramSecret.hmac(MOCK_KEY, user)) : secret;
     }
 
     /// Answers the client's first message.
-    public String begin(String clientFirst) throws Malformed, Misbound {
+    public String begin(String clientFirst) throws Malformed, BindingFailure {
         int first = clientFirst.indexOf(',');
         int second = clientFirst.indexOf(',', first + 1);
         if (first < 1 || second < 0) {
@@ -101,7 +104,7 @@ public final class ScramExchange {
 
     /// @param flag `n`: the client does not bind; `y`: it could, but believes that the server
     ///   cannot; `p=` and a binding type: it binds
-    private void checkBinding(String flag) throws Malformed, Misbound {
+    private void checkBinding(String flag) throws Malformed, BindingFailure {
         if (flag.startsWith("p=")) {
             if (!isBound) {
                 throw new Malformed(
@@ -118,24 +121,24 @@ public final class ScramExchange {
             throw new Malformed(
                     "client selected SCRAM-SHA-256-PLUS, but the SCRAM message does not include"
                             + " channel binding data");
-        } else if (flag.equals("y") && shown != null) {
-            throw new Misbound("SCRAM channel binding negotiation error");
+        } else if (flag.equals("y") && endPoint != null) {
+            throw new BindingFailure("SCRAM channel binding negotiation error");
         }
     }
 
     private byte[] expectedBinding() {
         var header = bindingHeader.getBytes(StandardCharsets.UTF_8);
-        if (!isBound || shown == null) {
+        if (!isBound || endPoint == null) {
             return header;
         }
-        var all = Arrays.copyOf(header, header.length + shown.length);
-        System.arraycopy(shown, 0, all, header.length, shown.length);
+        var all = Arrays.copyOf(header, header.length + endPoint.length);
+        System.arraycopy(endPoint, 0, all, header.length, endPoint.length);
         return all;
     }
 
     /// Checks the client's proof, and returns the server's final message; null if the password is
     /// wrong.
-    public @Nullable String finish(String clientFinal) throws Malformed, Misbound {
+    public @Nullable String finish(String clientFinal) throws Malformed, BindingFailure {
         int proofAt = clientFinal.lastIndexOf(",p=");
         if (proofAt < 0) {
             throw new Malformed("malformed SCRAM message");
@@ -150,7 +153,7 @@ public final class ScramExchange {
         }
         if (!MessageDigest.isEqual(binding, expectedBinding())) {
             if (isBound) {
-                throw new Misbound("SCRAM channel binding check failed");
+                throw new BindingFailure("SCRAM channel binding check failed");
             }
             throw new Malformed(
                     "unexpected SCRAM channel-binding attribute in client-final-message");
@@ -166,12 +169,12 @@ public final class ScramExchange {
     }
 
     /// Returns the value of the attribute at an index, which must have this letter.
-    private static String attribute(String message, int place, char letter) throws Malformed {
+    private static String attribute(String message, int index, char letter) throws Malformed {
         var parts = message.split(",", -1);
-        if (place >= parts.length || !parts[place].startsWith(letter + "=")) {
+        if (index >= parts.length || !parts[index].startsWith(letter + "=")) {
             throw new Malformed("malformed SCRAM message");
         }
-        return parts[place].substring(2);
+        return parts[index].substring(2);
     }
 
     private static byte[] random(int length) {

@@ -13,38 +13,38 @@ public final class ThrottledAudit {
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /// Logins have their own limit, so that a flood of refusals cannot hide them.
-    private final Minute signOns = new Minute();
+    private final Minute logins = new Minute();
 
     private final Minute refusals = new Minute();
 
-    public void signedOn(String door, String user, String from, String method) {
-        if (signOns.isNews(List.of(door, user, from, method), System.nanoTime())) {
-            Audit.signedOn(door, user, from, method);
+    public void loggedIn(String api, String user, String from, String method) {
+        if (logins.shouldLog(List.of(api, user, from, method), System.nanoTime())) {
+            Audit.loggedIn(api, user, from, method);
         }
     }
 
-    public void refused(String door, String user, String from, String why) {
-        if (refusals.isNews(List.of(door, user, from, why), System.nanoTime())) {
-            Audit.refused(door, user, from, why);
+    public void refused(String api, String user, String from, String why) {
+        if (refusals.shouldLog(List.of(api, user, from, why), System.nanoTime())) {
+            Audit.refused(api, user, from, why);
         }
     }
 
     /// The lines logged in the current minute, which begins with the first of them.
     static final class Minute {
 
-        private final Set<List<String>> told = new HashSet<>();
+        private final Set<List<String>> logged = new HashSet<>();
         private long begunNanos;
 
-        synchronized boolean isNews(List<String> line, long nowNanos) {
-            if (told.isEmpty() || nowNanos - begunNanos > MINUTE_NANOS) {
-                told.clear();
+        synchronized boolean shouldLog(List<String> line, long nowNanos) {
+            if (logged.isEmpty() || nowNanos - begunNanos > MINUTE_NANOS) {
+                logged.clear();
                 begunNanos = nowNanos;
             }
-            if (told.size() > LINES_MAX || !told.add(line)) {
+            if (logged.size() > LINES_MAX || !logged.add(line)) {
                 return false;
             }
-            if (told.size() > LINES_MAX) {
-                Audit.leavesOut(LINES_MAX);
+            if (logged.size() > LINES_MAX) {
+                Audit.suppressed(LINES_MAX);
                 return false;
             }
             return true;

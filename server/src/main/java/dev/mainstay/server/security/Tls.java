@@ -175,7 +175,7 @@ public final class Tls {
 
     /// Reads the files again if one has changed. An error is logged, and the node keeps its current
     /// certificates.
-    public synchronized void look() {
+    public synchronized void reload() {
         try {
             var now = files.times();
             if (now.equals(times)) {
@@ -212,17 +212,17 @@ public final class Tls {
 
     /// Returns whether members have an authority of their own, which distinguishes them from
     /// clients.
-    public boolean knowsMembers() {
+    public boolean hasMemberAuthority() {
         return files.memberCa != null;
     }
 
     /// Returns whether clients must present a certificate unless they authenticate otherwise.
-    public boolean asksClients() {
+    public boolean requiresClientCertificate() {
         return files.clientCa != null;
     }
 
     /// Starts TLS as the client of a member, which must prove to be `host`.
-    public SSLSocket call(Socket connected, String host) throws IOException {
+    public SSLSocket connectToMember(Socket connected, String host) throws IOException {
         var secure =
                 (SSLSocket)
                         memberContext
@@ -244,7 +244,7 @@ public final class Tls {
     /// Returns whether a chain belongs to a member. If one authority signs for both, a client-only
     /// certificate does not.
     public boolean isMember(X509Certificate[] chain) {
-        return (knowsMembers() || mayServe(chain[0])) && isTrusted(chain, memberTrust);
+        return (hasMemberAuthority() || mayServe(chain[0])) && isTrusted(chain, memberTrust);
     }
 
     private static boolean mayServe(X509Certificate certificate) {
@@ -272,7 +272,7 @@ public final class Tls {
     }
 
     /// Returns the peer's certificate chain; null if it presented none.
-    public static X509Certificate @Nullable [] shown(@Nullable SSLSession session) {
+    public static X509Certificate @Nullable [] peerChain(@Nullable SSLSession session) {
         if (session == null) {
             return null;
         }

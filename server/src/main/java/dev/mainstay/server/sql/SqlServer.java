@@ -143,7 +143,7 @@ public final class SqlServer implements AutoCloseable {
             Authenticators authenticators,
             SqlAccounts accounts)
             throws IOException {
-        var rules = authenticators.hostFile();
+        var rules = authenticators.hbaFile();
         var formats = new FormatGate(gateway);
         var asyncCommits =
                 new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
@@ -241,7 +241,7 @@ public final class SqlServer implements AutoCloseable {
                         authenticators.tls(),
                         config.security().isTlsRequired(),
                         rules,
-                        authenticators.attempts()));
+                        authenticators.throttle()));
     }
 
     /// Does the frequent, non-blocking work: notices a change of leader, renews lock leases, checks
@@ -260,8 +260,8 @@ public final class SqlServer implements AutoCloseable {
     }
 
     /// See [SqlWarmup#run].
-    public void warmUp(BooleanSupplier isEnding) {
-        SqlWarmup.run(sessions, isEnding);
+    public void warmUp(BooleanSupplier isStopping) {
+        SqlWarmup.run(sessions, isStopping);
     }
 
     /// Closes connections whose client certificate is no longer trusted.
@@ -272,7 +272,7 @@ public final class SqlServer implements AutoCloseable {
     /// Does the periodic work that may block. Called by one thread at a time.
     public void runUpkeep() {
         if (rules != null) {
-            rules.look();
+            rules.reload();
         }
         var refusal = FormatGate.refusal(gateway.store());
         if (refusal != null) {

@@ -29,9 +29,9 @@ final class SqlWarmup {
     private SqlWarmup() {}
 
     /// Retries until the statements succeed, which may take seconds while there is no leader.
-    static void run(Sessions sessions, BooleanSupplier isEnding) {
+    static void run(Sessions sessions, BooleanSupplier isStopping) {
         boolean isDone = false;
-        while (!isDone && !isEnding.getAsBoolean()) {
+        while (!isDone && !isStopping.getAsBoolean()) {
             try {
                 isDone = run(sessions);
             } catch (SqlException e) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// and closes connections whose certificate is not trusted. Any thread.
 final class ClientCertificates {
 
-    private static final String PORT_NAME = "etcd";
+    private static final String API = "etcd";
 
     private final Tls tls;
     private final ThrottledAudit audit = new ThrottledAudit();
@@ -47,7 +47,7 @@ final class ClientCertificates {
     }
 
     private void reject(Channel connection, X509Certificate[] chain) {
-        audit.refused(PORT_NAME, name(chain), from(connection), "the certificate is taken no more");
+        audit.refused(API, name(chain), from(connection), "the certificate is taken no more");
         PortUnification.hangUp(connection);
     }
 
@@ -77,7 +77,7 @@ final class ClientCertificates {
             if (chain != null) {
                 open.put(connection, chain);
                 var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
-                audit.signedOn(PORT_NAME, name(chain), from(connection), "certificate");
+                audit.loggedIn(API, name(chain), from(connection), "certificate");
             }
             context.fireChannelRead(bytes);
             if (!context.isRemoved()) {
@@ -87,15 +87,14 @@ final class ClientCertificates {
 
         private static X509Certificate @Nullable [] clientChain(Channel connection) {
             var secured = connection.pipeline().get(SslHandler.class);
-            return secured == null ? null : Tls.shown(secured.engine().getSession());
+            return secured == null ? null : Tls.peerChain(secured.engine().getSession());
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent end
                     && end.cause() instanceof SSLHandshakeException why) {
-                audit.refused(
-                        PORT_NAME, "", from(context.channel()), String.valueOf(why.getMessage()));
+                audit.refused(API, "", from(context.channel()), String.valueOf(why.getMessage()));
             }
             context.fireUserEventTriggered(event);
         }

@@ -28,9 +28,9 @@ final class GrpcConnections extends ServerTransportFilter {
 
     @Override
     public Attributes transportReady(Attributes connection) {
-        var chain = Tls.shown(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+        var chain = Tls.peerChain(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
         var known =
-                JoinToken.isShown(chain)
+                JoinToken.isToken(chain)
                         ? connection.toBuilder().set(HAS_JOIN_TOKEN, true).build()
                         : connection;
         open.add(known);

@@ -42,7 +42,10 @@ public record GrpcTls(
         var server =
                 SslContextBuilder.forServer(tls.keys())
                         .trustManager(tls.trust())
-                        .clientAuth(tls.asksClients() ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                        .clientAuth(
+                                tls.requiresClientCertificate()
+                                        ? ClientAuth.REQUIRE
+                                        : ClientAuth.NONE)
                         .sslProvider(SslProvider.JDK)
                         .sessionTimeout(Tls.SESSION_SECONDS)
                         .applicationProtocolConfig(

@@ -41,7 +41,7 @@ public final class AuthorityReplication {
             return;
         }
         // Reload often, so that a token of a new authority works by the time it is used.
-        tls.look();
+        tls.reload();
         if (callsByTls) {
             sharing.offer(gateway, channels);
         }

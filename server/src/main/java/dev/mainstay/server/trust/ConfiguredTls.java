@@ -18,14 +18,14 @@ public final class ConfiguredTls {
 
     private ConfiguredTls() {}
 
-    public static Authenticators doorkeeper(NodeConfig config, @Nullable Tls tls)
+    public static Authenticators authenticators(NodeConfig config, @Nullable Tls tls)
             throws IOException {
         var rules = config.security().hbaFile();
         return new Authenticators(
                 new LoginThrottle(),
                 tls,
                 config.security().isTlsRequired(),
-                OperatorKey.make(config.directory()),
+                OperatorKey.create(config.directory()),
                 rules == null ? null : HbaFile.open(rules));
     }
 

@@ -50,7 +50,7 @@ public final class ExposureCheck {
     }
 
     /// Writes the marker of a new cluster. Called periodically by one thread, which may block.
-    public void look(Gateway gateway) {
+    public void markCluster(Gateway gateway) {
         if (!isFounder || isSettled || !gateway.standing().isLeader()) {
             return;
         }

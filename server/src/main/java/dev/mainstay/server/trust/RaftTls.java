@@ -40,7 +40,7 @@ public final class RaftTls implements PeerEncryption {
     private static final byte[] YES = {'1'};
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int HANDSHAKE = 0x16;
-    private static final X509Certificate[] NOBODY = {};
+    private static final X509Certificate[] NO_CHAIN = {};
 
     private final Tls tls;
     private final NodeConfig.Security security;
@@ -49,12 +49,12 @@ public final class RaftTls implements PeerEncryption {
     /// The peer's certificate chain for each open connection; empty for plain text.
     private final Map<Socket, X509Certificate[]> open = new ConcurrentHashMap<>();
 
-    private volatile boolean isSpokenByAll;
-    private volatile Set<String> speakers = Set.of();
+    private volatile boolean isSupportedByAll;
+    private volatile Set<String> tlsMembers = Set.of();
 
     /// @param isSupportedByAll whether no member is expected to use plain text any more
-    RaftTls(Tls tls, NodeConfig.Security security, MemberId self, boolean isSpokenByAll) {
-        this.isSpokenByAll = isSpokenByAll;
+    RaftTls(Tls tls, NodeConfig.Security security, MemberId self, boolean isSupportedByAll) {
+        this.isSupportedByAll = isSupportedByAll;
         this.tls = tls;
         this.security = security;
         this.self = self;
@@ -70,19 +70,19 @@ public final class RaftTls implements PeerEncryption {
             return null;
         }
         boolean isFounder = identity.isNew() && !identity.founders().isEmpty();
-        var made = new RaftTls(tls, security, identity.member(), isFounder);
-        made.learn(store.get());
-        return made;
+        var raftTls = new RaftTls(tls, security, identity.member(), isFounder);
+        raftTls.readSettings(store.get());
+        return raftTls;
     }
 
-    private void learn(Store store) {
+    private void readSettings(Store store) {
         try (var view = store.openReadView()) {
-            speakers =
+            tlsMembers =
                     view.settings(MEMBER).stream()
                             .map(setting -> setting.name().substring(MEMBER.length()))
                             .collect(Collectors.toUnmodifiableSet());
             if (view.setting(ALL) != null) {
-                isSpokenByAll = true;
+                isSupportedByAll = true;
             }
         }
     }
@@ -93,9 +93,9 @@ public final class RaftTls implements PeerEncryption {
 
     @Override
     public Line toCalled(Socket connected, MemberId member, String host) throws IOException {
-        boolean isKnown = isSpokenByAll || speakers.contains(number(member));
+        boolean isKnown = isSupportedByAll || tlsMembers.contains(number(member));
         return security.areMembersEncrypted() && isKnown
-                ? line(connected, tls.call(connected, host))
+                ? line(connected, tls.connectToMember(connected, host))
                 : plain(connected);
     }
 
@@ -109,8 +109,8 @@ public final class RaftTls implements PeerEncryption {
         if (first == HANDSHAKE) {
             var read = new ByteArrayInputStream(new byte[] {HANDSHAKE});
             var secure = tls.acceptMember(accepted, read);
-            var shown = Tls.shown(secure.getSession());
-            if (shown != null && !tls.isMember(shown)) {
+            var chain = Tls.peerChain(secure.getSession());
+            if (chain != null && !tls.isMember(chain)) {
                 throw new IOException("it shows a client's certificate");
             }
             return line(accepted, secure);
@@ -123,51 +123,51 @@ public final class RaftTls implements PeerEncryption {
     }
 
     private boolean refusesPlainText() {
-        return isSpokenByAll && security.isTlsRequired();
+        return isSupportedByAll && security.isTlsRequired();
     }
 
     private Line plain(Socket socket) throws IOException {
-        open.put(socket, NOBODY);
+        open.put(socket, NO_CHAIN);
         return Line.plain(socket);
     }
 
     private Line line(Socket socket, SSLSocket secure) throws IOException {
-        var shown = Tls.shown(secure.getSession());
-        if (shown == null) {
+        var chain = Tls.peerChain(secure.getSession());
+        if (chain == null) {
             throw new IOException("it shows no certificate");
         }
-        open.put(socket, shown);
+        open.put(socket, chain);
         return new Line(secure.getInputStream(), secure.getOutputStream());
     }
 
     /// Publishes that this member supports TLS, and closes connections that would no longer be
     /// accepted. Called periodically by one thread, which may block.
-    public void look(Gateway gateway) {
-        learn(gateway.store());
-        lookAtConnections();
-        if (!speakers.contains(number(self))) {
+    public void runUpkeep(Gateway gateway) {
+        readSettings(gateway.store());
+        closeUntrusted();
+        if (!tlsMembers.contains(number(self))) {
             write(gateway, MEMBER + number(self));
-        } else if (gateway.standing().isLeader() && isNews(gateway)) {
+        } else if (gateway.standing().isLeader() && canRequireTls(gateway)) {
             LOG.info("all members speak TLS on their Raft ports");
             write(gateway, ALL);
         }
     }
 
-    void lookAtConnections() {
-        open.forEach((socket, shown) -> {
+    void closeUntrusted() {
+        open.forEach((socket, chain) -> {
             if (socket.isClosed()) {
                 open.remove(socket);
-            } else if (shown.length == 0 ? refusesPlainText() : !tls.isMember(shown)) {
+            } else if (chain.length == 0 ? refusesPlainText() : !tls.isMember(chain)) {
                 hangUp(socket);
             }
         });
     }
 
-    private boolean isNews(Gateway gateway) {
+    private boolean canRequireTls(Gateway gateway) {
         try (var view = gateway.store().openReadView()) {
             return view.setting(ALL) == null
                     && gateway.membership().members().stream()
-                            .allMatch(voter -> speakers.contains(number(voter.id())));
+                            .allMatch(voter -> tlsMembers.contains(number(voter.id())));
         }
     }
 

@@ -30,7 +30,7 @@ public final class SharedRevocations {
     private final Gateway gateway;
 
     /// The errors that were already logged.
-    private final Set<String> troubles = new HashSet<>();
+    private final Set<String> loggedErrors = new HashSet<>();
 
     public SharedRevocations(Path directory, Gateway gateway) {
         this.directory = directory;
@@ -39,7 +39,7 @@ public final class SharedRevocations {
     }
 
     /// Copies new revocations in both directions. Called periodically by a thread that may block.
-    public synchronized void look() {
+    public synchronized void sync() {
         if (!CertificateAuthority.isIn(directory)) {
             return;
         }
@@ -52,7 +52,7 @@ public final class SharedRevocations {
             }
             here.forEach(this::share);
         } catch (IOException e) {
-            tell(e);
+            logOnce(e);
         }
     }
 
@@ -80,13 +80,13 @@ public final class SharedRevocations {
                         }
                     });
         } catch (IOException e) {
-            tell(e);
+            logOnce(e);
         }
     }
 
-    private void tell(IOException trouble) {
-        if (troubles.add(trouble.toString())) {
-            LOG.warn("revoked certificates are not passed on: {}", trouble.toString());
+    private void logOnce(IOException error) {
+        if (loggedErrors.add(error.toString())) {
+            LOG.warn("revoked certificates are not passed on: {}", error.toString());
         }
     }
 }

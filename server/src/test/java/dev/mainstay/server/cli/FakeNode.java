@@ -25,7 +25,7 @@ public final class FakeNode implements NodeStarter {
     }
 
     @Override
-    public void permit(Path dataDirectory, BootstrapOptions bootstrap) throws IOException {
+    public void writeBootstrap(Path dataDirectory, BootstrapOptions bootstrap) throws IOException {
         var lines = new ArrayList<String>();
         lines.add(bootstrap.self().toString());
         bootstrap.members().forEach(m -> lines.add(m.id().toString()));
@@ -36,7 +36,7 @@ public final class FakeNode implements NodeStarter {
     public void restore(Path backup, Path dataDirectory, BootstrapOptions bootstrap)
             throws IOException {
         Files.copy(backup, dataDirectory.resolve("restored"));
-        permit(dataDirectory, bootstrap);
+        writeBootstrap(dataDirectory, bootstrap);
     }
 
     @Override
@@ -45,7 +45,7 @@ public final class FakeNode implements NodeStarter {
         if (!consent.isGiven(new Survivor(1, 7, 0))) {
             return false;
         }
-        permit(dataDirectory, bootstrap);
+        writeBootstrap(dataDirectory, bootstrap);
         return true;
     }
 

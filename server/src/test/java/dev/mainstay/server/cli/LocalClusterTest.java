@@ -71,7 +71,8 @@ class LocalClusterTest {
         cluster.stop();
         assertThat(states()).containsOnly(OsProcess.State.GONE);
 
-        assertThat(cluster.start(new LocalCluster.Wish(null, null, Map.of(), null))).isZero();
+        assertThat(cluster.start(new LocalCluster.StartOptions(null, null, Map.of(), null)))
+                .isZero();
         assertThat(members(3)).isEqualTo(members);
     }
 
@@ -138,7 +139,8 @@ class LocalClusterTest {
                 .isInstanceOf(CommandFailure.class)
                 .hasMessageContaining("FATAL the data directory belongs to no member");
         assertThat(cluster.node(2).lastLine()).contains("FATAL");
-        assertThat(cluster.start(new LocalCluster.Wish(null, null, Map.of(), null))).isEqualTo(1);
+        assertThat(cluster.start(new LocalCluster.StartOptions(null, null, Map.of(), null)))
+                .isEqualTo(1);
         assertThat(cluster.node(0).isRunning()).isTrue();
     }
 
@@ -148,7 +150,8 @@ class LocalClusterTest {
         cluster.stop();
         FakeNode.remove(cluster.node(2).config().directory());
 
-        assertThat(cluster.start(new LocalCluster.Wish(null, null, Map.of(), null))).isZero();
+        assertThat(cluster.start(new LocalCluster.StartOptions(null, null, Map.of(), null)))
+                .isZero();
 
         assertThat(cluster.node(2).isRunning()).isFalse();
         assertThat(cluster.node(0).isRunning()).isTrue();
@@ -186,11 +189,11 @@ class LocalClusterTest {
 
     @Test
     void settings_reachTheNodes_alsoLater_andOtherShapesAreRefused() throws Exception {
-        cluster.start(new LocalCluster.Wish(1, basePort, Map.of("kv.txn_ops", "77"), null));
+        cluster.start(new LocalCluster.StartOptions(1, basePort, Map.of("kv.txn_ops", "77"), null));
         assertThat(cluster.node(0).config().limits().txnOpsMax()).isEqualTo(77);
         cluster.stop();
 
-        cluster.start(new LocalCluster.Wish(1, null, Map.of("disk.reserve", "0"), null));
+        cluster.start(new LocalCluster.StartOptions(1, null, Map.of("disk.reserve", "0"), null));
 
         assertThat(cluster.node(0).config().limits().txnOpsMax()).isEqualTo(77);
         assertThat(cluster.node(0).config().raft().diskReserveBytes()).isZero();
@@ -203,7 +206,7 @@ class LocalClusterTest {
     void settingsThatMoveTheNodes_areRefused_andChangeNothing(String host, String why)
             throws Exception {
         start(1);
-        var wish = new LocalCluster.Wish(null, null, Map.of("listen.host", host), null);
+        var wish = new LocalCluster.StartOptions(null, null, Map.of("listen.host", host), null);
 
         assertThatThrownBy(() -> cluster.start(wish)).hasMessageContaining(why);
 
@@ -232,7 +235,7 @@ class LocalClusterTest {
     }
 
     private int start(int nodes) throws Exception {
-        return cluster.start(new LocalCluster.Wish(nodes, basePort, Map.of(), null));
+        return cluster.start(new LocalCluster.StartOptions(nodes, basePort, Map.of(), null));
     }
 
     private List<OsProcess.State> states() throws Exception {

@@ -26,13 +26,13 @@ class LoginThrottleTest {
     void aLine_isToldOnceAMinute_andOnlySoManyAre() {
         var minute = new ThrottledAudit.Minute();
 
-        assertThat(minute.isNews(List.of("a"), 0)).isTrue();
-        assertThat(minute.isNews(List.of("a"), 1)).isFalse();
+        assertThat(minute.shouldLog(List.of("a"), 0)).isTrue();
+        assertThat(minute.shouldLog(List.of("a"), 1)).isFalse();
         assertThat(
                         IntStream.range(0, 1_000)
-                                .filter(i -> minute.isNews(List.of("b" + i), 2))
+                                .filter(i -> minute.shouldLog(List.of("b" + i), 2))
                                 .count())
                 .isEqualTo(ThrottledAudit.LINES_MAX - 1);
-        assertThat(minute.isNews(List.of("a"), LATER)).isTrue();
+        assertThat(minute.shouldLog(List.of("a"), LATER)).isTrue();
     }
 }

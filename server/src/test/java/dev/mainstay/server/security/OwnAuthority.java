@@ -14,7 +14,7 @@ public final class OwnAuthority {
 
     public OwnAuthority(Path folder) throws IOException {
         this.folder = folder;
-        authority = CertificateAuthority.found(Files.createDirectories(folder));
+        authority = CertificateAuthority.create(Files.createDirectories(folder));
         first = authority.certify("n0", "127.0.0.1");
     }
 
@@ -28,7 +28,7 @@ public final class OwnAuthority {
 
     public Tls.Pems member(String name) throws IOException {
         var keys = CertificateAuthority.newKeys();
-        var said = authority.vouch(name, "127.0.0.1", keys.getPublic().getEncoded());
+        var said = authority.issueForNode(name, "127.0.0.1", keys.getPublic().getEncoded());
         var directory = Files.createDirectory(folder.resolve(name));
         return CertificateAuthority.adopt(directory, said, keys.getPrivate())
                 .certify(name, "127.0.0.1");
@@ -36,7 +36,7 @@ public final class OwnAuthority {
 
     public Tls.Pems client(String name) throws IOException {
         var out = folder.resolve(name);
-        authority.admit(name, out);
+        authority.issueForClient(name, out);
         return new Tls.Pems(
                 out.resolve(name + ".crt"), out.resolve(name + ".key"), out.resolve("ca.crt"));
     }
@@ -44,6 +44,6 @@ public final class OwnAuthority {
     /// And lets a node read its files again.
     public void revoke(Tls.Pems whose, Tls node) throws IOException {
         var _ = authority.revoke(whose.certificate());
-        node.look();
+        node.reload();
     }
 }

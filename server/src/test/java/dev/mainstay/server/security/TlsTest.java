@@ -46,12 +46,12 @@ class TlsTest {
 
         Files.copy(next.certificate(), node.certificate(), StandardCopyOption.REPLACE_EXISTING);
         Files.setLastModifiedTime(node.certificate(), FileTime.fromMillis(1));
-        tls.look();
+        tls.reload();
         assertThat(shown(tls)).isEqualTo("CN=node");
 
         Files.copy(next.key(), node.key(), StandardCopyOption.REPLACE_EXISTING);
         Files.setLastModifiedTime(node.key(), FileTime.fromMillis(1));
-        tls.look();
+        tls.reload();
         assertThat(shown(tls)).isEqualTo("CN=next");
     }
 

@@ -130,12 +130,12 @@ class GrpcTlsTest {
 
     @Test
     void aNode_withATokensCertificate_isHeard_butTheTokenItselfIsNot() throws IOException {
-        var authority = CertificateAuthority.found(Files.createDirectory(folder.resolve("n0")));
+        var authority = CertificateAuthority.create(Files.createDirectory(folder.resolve("n0")));
         var called = port(authority.certify("n0", "127.0.0.1"));
         open(called);
         try {
             var keys = CertificateAuthority.newKeys();
-            var said = authority.vouch("n1", "db1.example", keys.getPublic().getEncoded());
+            var said = authority.issueForNode("n1", "db1.example", keys.getPublic().getEncoded());
             var directory = Files.createDirectory(folder.resolve("n1"));
             var other = CertificateAuthority.adopt(directory, said, keys.getPrivate());
             assertThat(other.hasKeys()).isFalse();
@@ -182,7 +182,8 @@ class GrpcTlsTest {
     }
 
     private static Socket connect(Tls as, GrpcPort to) throws IOException {
-        return as.call(new Socket(InetAddress.getLoopbackAddress(), to.number()), "127.0.0.1");
+        return as.connectToMember(
+                new Socket(InetAddress.getLoopbackAddress(), to.number()), "127.0.0.1");
     }
 
     /// By HTTP/1.1, on a connection that stays open.

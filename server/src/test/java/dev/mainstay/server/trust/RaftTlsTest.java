@@ -106,11 +106,11 @@ class RaftTlsTest {
             var call = new FutureTask<>(() -> caller.toCalled(from, CALLED, "127.0.0.1"));
             Thread.startVirtualThread(call);
             var _ = member.toCaller(to);
-            member.lookAtConnections();
+            member.closeUntrusted();
             assertThat(to.isClosed()).isFalse();
 
             ours.revoke(gone, tls);
-            member.lookAtConnections();
+            member.closeUntrusted();
 
             assertThat(to.isClosed()).isTrue();
         }

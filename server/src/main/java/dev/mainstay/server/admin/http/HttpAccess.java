@@ -31,7 +31,7 @@ record HttpAccess(NodeConfig.Security security, MonitorAccess monitors, @Nullabl
                 return new Denial(403, "not without TLS: the gRPC port has /metrics by https");
             }
             // If passwords are required, a password can replace the certificate.
-            if (tls.asksClients()
+            if (tls.requiresClientCertificate()
                     && !isTrustedClient(tls, caller.chain())
                     && monitors.admit(null, null, from)) {
                 return new Denial(403, "only with a certificate");
@@ -39,12 +39,12 @@ record HttpAccess(NodeConfig.Security security, MonitorAccess monitors, @Nullabl
         }
         return monitors.admit(caller.authorization(), caller.operator(), from)
                 ? null
-                : new Denial(401, MonitorAccess.FOR_WHOM);
+                : new Denial(401, MonitorAccess.DENIED_MESSAGE);
     }
 
     /// Returns whether a chain is a trusted client certificate. A join token is good only for
     /// joining, and a certificate may have been revoked since the connection began.
     private static boolean isTrustedClient(Tls tls, X509Certificate @Nullable [] chain) {
-        return chain != null && !JoinToken.isShown(chain) && tls.isTrusted(chain);
+        return chain != null && !JoinToken.isToken(chain) && tls.isTrusted(chain);
     }
 }

@@ -162,7 +162,9 @@ public final class HttpPort implements AutoCloseable {
         var headers = exchange.getRequestHeaders();
         return new HttpAccess.Caller(
                 exchange.getRemoteAddress().getAddress(),
-                exchange instanceof HttpsExchange secure ? Tls.shown(secure.getSSLSession()) : null,
+                exchange instanceof HttpsExchange secure
+                        ? Tls.peerChain(secure.getSSLSession())
+                        : null,
                 isPasswordRead ? headers.getFirst("Authorization") : null,
                 headers.getFirst(OperatorKey.HEADER));
     }

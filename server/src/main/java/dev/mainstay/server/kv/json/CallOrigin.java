@@ -39,7 +39,7 @@ public record CallOrigin(
     }
 
     static CallOrigin of(@Nullable SocketAddress from, @Nullable SSLSession session) {
-        var shown = Tls.shown(session);
+        var shown = Tls.peerChain(session);
         return new CallOrigin(
                 from instanceof InetSocketAddress address ? address.getAddress() : null,
                 session != null,

@@ -150,7 +150,8 @@ public final class JsonGateway {
             @Nullable String authorization, @Nullable String operator, HttpReply reply) {
         try {
             if (!monitors.admit(authorization, operator, reply.client())) {
-                audit.refused("etcd", "", reply.client(), "/metrics: " + MonitorAccess.FOR_WHOM);
+                audit.refused(
+                        "etcd", "", reply.client(), "/metrics: " + MonitorAccess.DENIED_MESSAGE);
                 reply.loop().execute(() -> reply.text(HttpResponseStatus.UNAUTHORIZED));
                 return;
             }

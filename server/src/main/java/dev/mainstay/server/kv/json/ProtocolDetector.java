@@ -113,7 +113,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private void becomeHttp(ChannelHandlerContext context) {
         var pipeline = context.pipeline();
         var secured = pipeline.get(SslHandler.class);
-        if (secured != null && JoinToken.isShown(Tls.shown(secured.engine().getSession()))) {
+        if (secured != null && JoinToken.isToken(Tls.peerChain(secured.engine().getSession()))) {
             close(context);
             return;
         }

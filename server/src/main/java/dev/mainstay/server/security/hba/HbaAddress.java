@@ -37,16 +37,16 @@ public record HbaAddress(String written, @Nullable InetAddress address, byte[] m
         return mask;
     }
 
-    boolean contains(InetAddress guest) {
+    boolean contains(InetAddress client) {
         if (address != null) {
-            return isSame(address.getAddress(), guest.getAddress(), mask);
+            return isSame(address.getAddress(), client.getAddress(), mask);
         }
         try {
             return switch (written) {
-                case "samehost" -> NetworkInterface.getByInetAddress(guest) != null;
-                case "samenet" -> isNeighbour(guest);
+                case "samehost" -> NetworkInterface.getByInetAddress(client) != null;
+                case "samenet" -> isOnLocalSubnet(client);
                 case "all" -> true;
-                default -> isCalled(guest);
+                default -> matchesHostName(client);
             };
         } catch (SocketException e) {
             return false;
@@ -54,8 +54,8 @@ public record HbaAddress(String written, @Nullable InetAddress address, byte[] m
     }
 
     /// Returns whether the client's address resolves to this name, and back. May block on DNS.
-    private boolean isCalled(InetAddress guest) {
-        var name = guest.getHostName();
+    private boolean matchesHostName(InetAddress client) {
+        var name = client.getHostName();
         return written.startsWith(".")
                 ? name.regionMatches(
                         true, name.length() - written.length(), written, 0, written.length())
@@ -74,14 +74,14 @@ public record HbaAddress(String written, @Nullable InetAddress address, byte[] m
         return true;
     }
 
-    private static boolean isNeighbour(InetAddress guest) throws SocketException {
+    private static boolean isOnLocalSubnet(InetAddress client) throws SocketException {
         return NetworkInterface.networkInterfaces()
                 .flatMap(own -> own.getInterfaceAddresses().stream())
                 .anyMatch(own -> {
                     var address = own.getAddress().getAddress();
                     return isSame(
                             address,
-                            guest.getAddress(),
+                            client.getAddress(),
                             mask(own.getNetworkPrefixLength(), address.length));
                 });
     }

@@ -67,7 +67,7 @@ public final class HbaFile {
         }
     }
 
-    public synchronized void look() {
+    public synchronized void reload() {
         try {
             var now = times(rules);
             if (now.equals(changed)) {

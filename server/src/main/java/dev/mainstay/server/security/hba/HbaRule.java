@@ -48,49 +48,49 @@ public record HbaRule(
     /// The properties of a connection that rules are matched against.
     ///
     /// @param hasRole whether the user is a member of the role of this name
-    public record Guest(
+    public record Client(
             InetAddress address,
             boolean isEncrypted,
             String user,
             String database,
             Predicate<String> hasRole) {}
 
-    static HbaRule wrong(int line, String error) {
+    static HbaRule invalid(int line, String error) {
         return new HbaRule(line, "", List.of(), List.of(), null, "", Certificate.NONE, error);
     }
 
-    boolean isFor(Guest guest) {
-        boolean isRightDoor =
+    boolean matches(Client client) {
+        boolean matchesType =
                 switch (type) {
                     case "host", "hostnogssenc" -> true;
-                    case "hostssl" -> guest.isEncrypted;
-                    case "hostnossl" -> !guest.isEncrypted;
+                    case "hostssl" -> client.isEncrypted;
+                    case "hostnossl" -> !client.isEncrypted;
                     default -> false;
                 };
-        return isRightDoor
+        return matchesType
                 && network != null
-                && network.contains(guest.address)
-                && databases.stream().anyMatch(word -> isDatabase(word, guest))
-                && users.stream().anyMatch(word -> isUser(word, guest));
+                && network.contains(client.address)
+                && databases.stream().anyMatch(word -> isDatabase(word, client))
+                && users.stream().anyMatch(word -> isUser(word, client));
     }
 
-    private static boolean isDatabase(Word word, Guest guest) {
+    private static boolean isDatabase(Word word, Client client) {
         if (word.means("all")) {
             return true;
         }
         if (word.means("sameuser")) {
-            return guest.database.equals(guest.user);
+            return client.database.equals(client.user);
         }
         if (word.means("samerole") || word.means("samegroup")) {
-            return guest.hasRole.test(guest.database);
+            return client.hasRole.test(client.database);
         }
-        return !word.means("replication") && word.text.equals(guest.database);
+        return !word.means("replication") && word.text.equals(client.database);
     }
 
-    private static boolean isUser(Word word, Guest guest) {
+    private static boolean isUser(Word word, Client client) {
         if (!word.isQuoted && word.text.startsWith("+")) {
-            return guest.hasRole.test(word.text.substring(1));
+            return client.hasRole.test(word.text.substring(1));
         }
-        return word.means("all") || word.text.equals(guest.user);
+        return word.means("all") || word.text.equals(client.user);
     }
 }

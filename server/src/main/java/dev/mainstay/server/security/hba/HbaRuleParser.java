@@ -23,11 +23,11 @@ final class HbaRuleParser {
     private final int line;
     private final Iterator<List<Word>> fields;
 
-    private static final class Wrong extends Exception {
+    private static final class InvalidRule extends Exception {
 
         private static final long serialVersionUID = 1;
 
-        Wrong(String message) {
+        InvalidRule(String message) {
             super(message, null, false, false);
         }
     }
@@ -40,15 +40,15 @@ final class HbaRuleParser {
     HbaRule read() {
         try {
             return row();
-        } catch (Wrong e) {
-            return HbaRule.wrong(line, String.valueOf(e.getMessage()));
+        } catch (InvalidRule e) {
+            return HbaRule.invalid(line, String.valueOf(e.getMessage()));
         }
     }
 
-    private HbaRule row() throws Wrong {
+    private HbaRule row() throws InvalidRule {
         var type = one("connection type", "connection type").text();
         if (!TYPES.contains(type)) {
-            throw new Wrong("invalid connection type \"" + type + "\"");
+            throw new InvalidRule("invalid connection type \"" + type + "\"");
         }
         var databases = next("database specification");
         var users = next("role specification");
@@ -58,25 +58,25 @@ final class HbaRuleParser {
                 line, type, databases, users, network, method, certificate(type, method), null);
     }
 
-    private List<Word> next(String what) throws Wrong {
+    private List<Word> next(String what) throws InvalidRule {
         if (!fields.hasNext()) {
-            throw new Wrong("end-of-line before " + what);
+            throw new InvalidRule("end-of-line before " + what);
         }
         return fields.next();
     }
 
-    private Word one(String what, String plural) throws Wrong {
+    private Word one(String what, String plural) throws InvalidRule {
         var words = next(what);
         if (words.isEmpty()) {
-            throw new Wrong("end-of-line before " + what);
+            throw new InvalidRule("end-of-line before " + what);
         }
         if (words.size() > 1) {
-            throw new Wrong("multiple values specified for " + plural);
+            throw new InvalidRule("multiple values specified for " + plural);
         }
         return words.getFirst();
     }
 
-    private HbaAddress network() throws Wrong {
+    private HbaAddress network() throws InvalidRule {
         var word = one("IP address specification", "host address");
         if (word.means("all") || word.means("samehost") || word.means("samenet")) {
             return HbaAddress.named(word.text());
@@ -86,7 +86,7 @@ final class HbaRuleParser {
         var address = literal(written);
         if (address == null) {
             if (slash >= 0) {
-                throw new Wrong(
+                throw new InvalidRule(
                         "specifying both host name and CIDR mask is invalid: \""
                                 + word.text()
                                 + "\"");
@@ -96,17 +96,17 @@ final class HbaRuleParser {
         if (slash >= 0) {
             var network = HbaAddress.of(written, address, word.text().substring(slash + 1));
             if (network == null) {
-                throw new Wrong("invalid CIDR mask in address \"" + word.text() + "\"");
+                throw new InvalidRule("invalid CIDR mask in address \"" + word.text() + "\"");
             }
             return network;
         }
         var text = one("netmask specification", "netmask").text();
         var mask = literal(text);
         if (mask == null) {
-            throw new Wrong("invalid IP mask \"" + text + "\": Name or service not known");
+            throw new InvalidRule("invalid IP mask \"" + text + "\": Name or service not known");
         }
         if (mask.getAddress().length != address.getAddress().length) {
-            throw new Wrong("IP address and mask do not match");
+            throw new InvalidRule("IP address and mask do not match");
         }
         return new HbaAddress(written, address, mask.getAddress());
     }
@@ -123,31 +123,31 @@ final class HbaRuleParser {
         }
     }
 
-    private String method(String type) throws Wrong {
+    private String method(String type) throws InvalidRule {
         var method = one("authentication method", "authentication type").text();
         boolean isLocal = type.equals("local");
         if (isLocal && method.equals("ident")) {
             return "peer";
         }
         if (FOREIGN.contains(method)) {
-            throw new Wrong(
+            throw new InvalidRule(
                     "invalid authentication method \""
                             + method
                             + "\": not supported by this build");
         }
         if (!METHODS.contains(method)) {
-            throw new Wrong("invalid authentication method \"" + method + "\"");
+            throw new InvalidRule("invalid authentication method \"" + method + "\"");
         }
         if (method.equals("peer") && !isLocal) {
-            throw new Wrong("peer authentication is only supported on local sockets");
+            throw new InvalidRule("peer authentication is only supported on local sockets");
         }
         if (method.equals("cert") && !type.equals("hostssl")) {
-            throw new Wrong("cert authentication is only supported on hostssl connections");
+            throw new InvalidRule("cert authentication is only supported on hostssl connections");
         }
         return method;
     }
 
-    private Certificate certificate(String type, String method) throws Wrong {
+    private Certificate certificate(String type, String method) throws InvalidRule {
         var wanted = method.equals("cert") ? Certificate.OWN_NAME : Certificate.NONE;
         while (fields.hasNext()) {
             for (var option : fields.next()) {
@@ -157,30 +157,31 @@ final class HbaRuleParser {
         return wanted;
     }
 
-    private static Certificate option(String option, String type, String method) throws Wrong {
+    private static Certificate option(String option, String type, String method)
+            throws InvalidRule {
         int equals = option.indexOf('=');
         if (equals < 0) {
-            throw new Wrong("authentication option not in name=value format: " + option);
+            throw new InvalidRule("authentication option not in name=value format: " + option);
         }
         var name = option.substring(0, equals);
         if (name.equals("map")) {
-            throw new Wrong("maps of user names are not supported: " + option);
+            throw new InvalidRule("maps of user names are not supported: " + option);
         }
         if (!name.equals("clientcert")) {
-            throw new Wrong("unrecognized authentication option name: \"" + name + "\"");
+            throw new InvalidRule("unrecognized authentication option name: \"" + name + "\"");
         }
         if (!type.equals("hostssl")) {
-            throw new Wrong("clientcert can only be configured for \"hostssl\" rows");
+            throw new InvalidRule("clientcert can only be configured for \"hostssl\" rows");
         }
         var value = option.substring(equals + 1);
         if (value.equals("verify-full")) {
             return Certificate.OWN_NAME;
         }
         if (!value.equals("verify-ca")) {
-            throw new Wrong("invalid value for clientcert: \"" + value + "\"");
+            throw new InvalidRule("invalid value for clientcert: \"" + value + "\"");
         }
         if (method.equals("cert")) {
-            throw new Wrong(
+            throw new InvalidRule(
                     "clientcert only accepts \"verify-full\" when using \"cert\" authentication");
         }
         return Certificate.ANY;

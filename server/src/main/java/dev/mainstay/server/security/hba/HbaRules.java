@@ -64,7 +64,7 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
             var fields = words.fields(line);
             return fields.isEmpty() ? List.of() : List.of(new HbaRuleParser(number, fields).read());
         } catch (IOException e) {
-            return List.of(HbaRule.wrong(number, String.valueOf(e.getMessage())));
+            return List.of(HbaRule.invalid(number, String.valueOf(e.getMessage())));
         }
     }
 
@@ -79,9 +79,9 @@ public record HbaRules(List<HbaRule> rows, List<Path> lists) {
     }
 
     /// Returns the first matching rule; null if there is none.
-    public @Nullable HbaRule find(HbaRule.Guest guest) {
+    public @Nullable HbaRule find(HbaRule.Client client) {
         for (var row : rows) {
-            if (row.isFor(guest)) {
+            if (row.matches(client)) {
                 return row;
             }
         }

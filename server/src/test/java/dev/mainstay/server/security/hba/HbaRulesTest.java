@@ -2,7 +2,7 @@ package dev.mainstay.server.security.hba;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.security.hba.HbaRule.Guest;
+import dev.mainstay.server.security.hba.HbaRule.Client;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -56,7 +56,7 @@ class HbaRulesTest {
 
     private static String method(
             HbaRules rules, InetAddress from, String user, boolean isEncrypted) {
-        var guest = new Guest(from, isEncrypted, user, "postgres", "staff"::equals);
+        var guest = new Client(from, isEncrypted, user, "postgres", "staff"::equals);
         var rule = rules.find(guest);
         return rule == null ? "none" : rule.method();
     }
@@ -100,7 +100,7 @@ class HbaRulesTest {
 
         Files.writeString(staff, "");
         Files.setLastModifiedTime(staff, FileTime.fromMillis(1));
-        known.look();
+        known.reload();
 
         assertThat(method(known.rules(), "10.0.0.1", "bob", false)).isEqualTo("none");
     }
