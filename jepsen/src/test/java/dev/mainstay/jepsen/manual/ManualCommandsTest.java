@@ -22,14 +22,14 @@ import org.junit.jupiter.api.Timeout;
 class ManualCommandsTest {
 
     /// Pages whose commands for the local cluster start further nodes, which takes long.
-    private static final List<String> SLOW =
-            List.of("docs/backup.md", "docs/replace-a-node.md", "README.md");
+    private static final List<String> SLOW = List.of("docs/backup.md", "docs/replace-a-node.md");
 
     @Test
     void commandsForTheLocalCluster_workAsShown_andTheReferenceIsComplete() throws IOException {
         var pages = new ArrayList<>(List.of("docs/get-started.md", "docs/connect.md"));
         ManualPage.names().stream()
-                .filter(name -> !pages.contains(name) && !SLOW.contains(name))
+                .filter(name ->
+                        name.startsWith("docs/") && !pages.contains(name) && !SLOW.contains(name))
                 .toList()
                 .forEach(pages::add);
         try (var shell = new ReaderShell()) {
@@ -38,6 +38,8 @@ class ManualCommandsTest {
             checkCommands(shell);
             checkNodeSettings(shell);
             checkMetrics(shell);
+            // The README ends by stopping the cluster.
+            follow(shell, List.of("README.md"), String::isEmpty);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// - An `sql` block is run by `psql`, and must succeed.
 /// - A block after `<!-- file: NAME -->` is saved as that file.
 /// - A block after `<!-- not run: REASON -->` is skipped.
-/// - A `java` block is skipped here. The SDK's `DocsTest` compiles those of `reference/sdk.md`.
+/// - A `java` block of `reference/sdk.md` is skipped: the SDK's `DocsTest` compiles it.
 ///
 /// Any other block is an error. A command must exit with 0 unless its comment ends in `fails`. A
 /// command whose comment begins with `repeat until` is repeated until it behaves as shown.
@@ -75,11 +75,15 @@ record ManualPage(String name, String text) {
             var content = block.group(4);
             if ("file".equals(block.group(1))) {
                 steps.add(new SaveFile(block.group(2), content));
-            } else if (block.group(1) == null) {
+            } else if (block.group(1) == null && !isCompiled(block.group(3))) {
                 steps.addAll(commands(block.group(3), content));
             }
         }
         return steps;
+    }
+
+    private boolean isCompiled(String language) {
+        return language.equals("java") && name.equals("docs/reference/sdk.md");
     }
 
     private List<RunCommand> commands(String language, String content) {
@@ -92,7 +96,6 @@ record ManualPage(String name, String text) {
                                     "",
                                     "psql -v ON_ERROR_STOP=1 <<'END'\n" + content + "END",
                                     List.of()));
-            case "java" -> List.of();
             default ->
                     throw new IllegalStateException(
                             name + " has a block that is neither run nor marked:\n" + content);

@@ -65,12 +65,16 @@ final class ReaderShell implements AutoCloseable {
         assert ready.exit() == 0 : ready.output();
     }
 
-    /// Saves the file. A node's configuration is saved on every host, with that host's name.
+    /// Saves the file. A node's configuration is saved on every host, with that host's name, and
+    /// with the default port spelled out so that it moves too.
     void save(SaveFile file) throws IOException {
         boolean isOnHosts = file.name().startsWith("/");
         for (var host : isOnHosts ? List.of("db1", "db2", "db3", "db4") : List.of("")) {
             var path = folder.resolve(localize(host, file.name()));
-            var content = isOnHosts ? file.content().replace("db1", host) : file.content();
+            var content =
+                    isOnHosts
+                            ? file.content().replace("db1", host) + "listen.sql_port = 7400\n"
+                            : file.content();
             assert path.startsWith(folder) : path;
             Files.createDirectories(path.resolveSibling("."));
             Files.writeString(path, localize(host, content));
