@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The data directory of a build that wrote format 1, under today's node. Its last entries, from
-/// revision 26 on, are only in the log: that node was killed.
+/// Opens a data directory of format 1 with today's node. Its last entries, from revision 26 on, are
+/// only in the log, because the node that wrote it was killed.
 class FormatsTest {
 
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
@@ -106,7 +106,8 @@ class FormatsTest {
                         row("ключ", "значение", 12, 12, 1));
     }
 
-    /// Of the dashboard and the alerts: a name that is wrong there never tells anybody.
+    /// Checks the metric names in the dashboard and the alerts, where a wrong name would fail
+    /// silently.
     @Test
     void whatMonitoringAsksFor_isThere() throws Exception {
         var page = URI.create("http://127.0.0.1:" + data.httpPort() + "/metrics").toURL();
@@ -119,7 +120,7 @@ class FormatsTest {
             var text = Files.readString(docs.resolve(file));
             assertThat(Pattern.compile("\\b(mainstay|process|grpc)_\\w+").matcher(text).results())
                     .extracting(MatchResult::group)
-                    // Only a leader with other members has it.
+                    // Only a leader with other members exports this metric.
                     .filteredOn(name -> !name.equals("mainstay_member_silent_seconds"))
                     .isNotEmpty()
                     .allSatisfy(name -> assertThat(shown).containsPattern("(?m)^" + name + "[ {]"));

@@ -130,7 +130,7 @@ class LockedNodeTest {
         AUDIT.setLevel(null);
     }
 
-    /// All are held at once, so that none is given twice.
+    /// All ports are held at once, so that none is chosen twice.
     private static void choosePorts() throws IOException {
         var held = new ArrayList<ServerSocket>();
         for (var use : List.of("sql", "grpc", "raft", "http")) {
@@ -302,8 +302,8 @@ class LockedNodeTest {
         assertThat(MajorityRecovery.run(config.directory(), alone(2), _ -> true)).isTrue();
         try {
             assertThat(ours.authority().hasKeys()).isTrue();
-            checkDoors(Map.of("security.insecure", true));
-            assertThatThrownBy(() -> checkDoors(Map.of()))
+            checkExposure(Map.of("security.insecure", true));
+            assertThatThrownBy(() -> checkExposure(Map.of()))
                     .hasMessageContaining("lets whoever reaches this node");
         } finally {
             node = Node.start(config);
@@ -321,8 +321,8 @@ class LockedNodeTest {
         }
     }
 
-    /// As a start without certificates on all addresses would; no port is opened.
-    private static void checkDoors(Map<String, Object> more) throws Exception {
+    /// Runs the exposure check for a node on all addresses without certificates; no port is opened.
+    private static void checkExposure(Map<String, Object> more) throws Exception {
         var open = new HashMap<>(more);
         open.putAll(Map.of("listen.host", "0.0.0.0", "advertise.host", "db1.example"));
         try (var store = StateImage.open(StoreDirectory.open(config.directory()).current())) {

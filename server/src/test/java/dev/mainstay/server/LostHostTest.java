@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster with its own authority loses the host that began it, and later its majority.
+/// A cluster with its own authority loses its first host, and later its majority.
 class LostHostTest {
 
     @TempDir private Path folder;

@@ -18,7 +18,7 @@ import java.util.StringJoiner;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.ZipInputStream;
 
-/// A data directory of an earlier build, under today's node.
+/// Runs today's node on a data directory of an earlier build.
 final class OldData implements AutoCloseable {
 
     private final NodeConfig config;
@@ -55,7 +55,7 @@ final class OldData implements AutoCloseable {
         }
     }
 
-    /// The first of four that follow each other, below those of outgoing connections.
+    /// Returns the first of four consecutive free ports, below the ephemeral range.
     private static int freePorts() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(27_000, 31_000);

@@ -52,7 +52,7 @@ final class ForwardStream implements ClientResponseObserver<ForwardRequest, Forw
     private long bytesAtSweep = OUTSTANDING_BYTES_MIN;
     private volatile long heldBytes; // volatile: a figure for other threads
     private @Nullable ClientCallStreamObserver<ForwardRequest> requests;
-    private volatile boolean isBroken; // volatile: read by whoever wants to send
+    private volatile boolean isBroken; // volatile: read by senders
 
     ForwardStream(long group, Member leader, Executor eventLoop) {
         this.group = group;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class AdminServiceTest {
 
-    /// The SDK takes ABORTED for a transaction that was made void.
+    /// The SDK takes ABORTED to mean that a transaction was voided.
     @Test
     void aChangeThatIsUnderWay_isNoReasonToAbort_butToRefuse() {
         assertThat(AdminService.status(Kind.CHANGE_UNDER_WAY))

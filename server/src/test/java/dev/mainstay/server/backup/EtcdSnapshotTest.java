@@ -73,7 +73,7 @@ class EtcdSnapshotTest {
             channel.truncate(channel.size() - missing);
         }
         if (missing == 32) {
-            // What a member has in its own folder: it has no checksum.
+            // The file in an etcd member's own folder has no checksum.
             assertThat(BackupSource.check(file)).contains("revision 7");
         } else {
             assertRefused(file);

@@ -76,7 +76,7 @@ class CliTest {
                 .startsWith("mainstay: cannot read");
     }
 
-    /// On the day when the volume is not mounted it would begin another cluster.
+    /// It would create another cluster on the day that the volume is not mounted.
     @Test
     void initIsForTheFirstStartOnly(@TempDir Path folder) throws IOException {
         var config = folder.resolve("n1.conf");

@@ -200,7 +200,8 @@ class LocalClusterTest {
         assertThatThrownBy(() -> start(3)).hasMessageContaining("holds a cluster of 1 nodes");
     }
 
-    /// What cannot be is refused before it is written: the cluster must stay within reach.
+    /// An invalid setting is refused before it is written, so that commands can still read the
+    /// cluster.
     @ParameterizedTest(name = "listen.host={0}")
     @CsvSource({"0.0.0.0,advertise.host must be set", "127.0.0.9,the others know it as 127.0.0.1"})
     void settingsThatMoveTheNodes_areRefused_andChangeNothing(String host, String why)

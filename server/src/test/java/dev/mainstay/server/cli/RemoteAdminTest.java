@@ -17,7 +17,7 @@ import picocli.CommandLine;
 
 class RemoteAdminTest {
 
-    /// Answers every other question, beginning with the second.
+    /// Answers every second request.
     private static final class Fickle extends AdminGrpc.AdminImplBase {
 
         private final AtomicInteger questions = new AtomicInteger();

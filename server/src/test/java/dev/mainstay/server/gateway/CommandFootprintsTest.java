@@ -12,7 +12,7 @@ import dev.mainstay.statemachine.mvcc.Keyspace;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a nearly full disk refuses, and what it must still take.
+/// Which commands a nearly full disk refuses, and which it must still accept.
 class CommandFootprintsTest {
 
     private static final TxnId ID = new TxnId(1, 2);

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The timer's interval is an hour here: what it has to do is seen in its queue.
+/// The timer's interval is an hour here, so the tests inspect its queue.
 class FreshnessTest {
 
     private final ArrayDeque<Consumer<ReadIndex>> questions = new ArrayDeque<>();

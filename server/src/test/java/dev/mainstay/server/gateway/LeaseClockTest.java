@@ -21,7 +21,7 @@ class LeaseClockTest {
 
     private static final int MANY = 100;
 
-    /// Goes on by a nanosecond with each look, and turns over soon.
+    /// Advances by a nanosecond at each read, and soon wraps around.
     private final AtomicLong time = new AtomicLong(Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(5));
 
     private final LeaseClock clock = new LeaseClock(time::incrementAndGet);

@@ -15,13 +15,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// A change that a leader may have made before it could say so.
+/// Changes that a leader may have made before it could confirm them.
 class MemberChangeTest {
 
     private static final Member OLD = member("n1", 1);
     private static final Member NEW = member("n4", 4);
 
-    /// What the leaders that are asked answer, one after the other; then they agree.
+    /// The errors that successive attempts get; after the last one they succeed.
     private final Deque<Kind> answers = new ArrayDeque<>();
 
     private static Member member(String name, long number) {

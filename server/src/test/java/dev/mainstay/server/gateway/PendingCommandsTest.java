@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a call's client is told, whatever becomes of its attempts.
+/// The outcome that a command's client gets, for each way in which attempts can end.
 class PendingCommandsTest {
 
     private static final LogPosition AT = new LogPosition(2, new LogIndex(10));
@@ -249,7 +249,7 @@ class PendingCommandsTest {
         assertThat(pending.hasParked()).isFalse();
     }
 
-    /// The event loop may be busy: between the verdict and its being told lies time.
+    /// The event loop may be busy, so time passes between the verdict and its delivery.
     @Test
     void aCallThatIsToBeRefused_isAttemptedNoMore() {
         long soon = System.nanoTime();
@@ -297,7 +297,7 @@ class PendingCommandsTest {
     void whoJoinsACallThatAppliedWithoutKeepingAnswers_getsThemAsARepetition() {
         pending.start(new Command.VoidTxn(id(1), 1), LATER, told::add);
         pending.start(put(1, 1), LATER, told::add);
-        // Apply had looked before either was here, so it kept nothing.
+        // The command was applied before either client registered, so no responses were kept.
         apply(new Result(id(1), COMMITTED, false, List.of()));
         assertThat(told).isEmpty();
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The bound on the bytes of old versions, over a real store in which none is old by its time; and
-/// what slots keep.
+/// The size limit of the history and the effect of slots, on a real store in which nothing has aged
+/// out.
 class RetentionTest {
 
     private static final long MIB = 1 << 20;
@@ -71,7 +71,7 @@ class RetentionTest {
         var _ = target.apply(target.position().index() + 1, 1, NOW_MICROS, commands, _ -> false);
     }
 
-    /// Looks as often as it takes, and says to where each look has raised the floor.
+    /// Enforces retention until nothing changes, and returns the floor after each run.
     private static List<Long> floorsUnder(long historyBytes, boolean isLeading) {
         var kept = new GroupGateway.RetentionLimits(DAY, historyBytes, DAY, 1_000_000);
         var retention =

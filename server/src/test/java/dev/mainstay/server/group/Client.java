@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// A client of one member, in the words of the stories. Blocking, except where it returns a future.
+/// A test client of one member. Blocking, except where it returns a future.
 final class Client {
 
     static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -45,7 +45,7 @@ final class Client {
         return new TxnId(0x7e57, IDS.incrementAndGet());
     }
 
-    /// A key that no other story uses.
+    /// Returns a key that no other test uses.
     static String newKey() {
         return "key" + IDS.incrementAndGet() + "-";
     }
@@ -103,7 +103,7 @@ final class Client {
         return ((Verdict.Committed) result.verdict()).revision();
     }
 
-    /// Puts, and says at which revision.
+    /// Puts a key, and returns the revision.
     long put(String key, String value) throws Exception {
         return revision(apply(put(gateway.newId(), gateway.since(), key, value)));
     }

@@ -12,7 +12,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member whose state cannot be written says so once, and answers nothing until its process ends.
+/// A member that cannot write its state reports that once, and answers nothing until its process
+/// ends.
 class HaltTest {
 
     @TempDir Path root;

@@ -96,7 +96,7 @@ class InstallTest {
         }
     }
 
-    /// Its own apply never saw the command: it jumped over it.
+    /// The member never applied the command itself: the checkpoint skipped it.
     @Test
     void aCallThatWaitsThroughAnInstall_isAnsweredFromTheStoredOutcome() throws Exception {
         try (var members = start()) {

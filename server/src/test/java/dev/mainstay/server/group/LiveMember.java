@@ -34,11 +34,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One member as a node has it, without front doors: a real store, gateway, links to the others and
-/// service for them. Lives from a start of its log to the next stop.
+/// One member as in a node, but without client ports: a real store, gateway, peer links and peer
+/// service. Lives from a start of its log to the next stop.
 public final class LiveMember implements LocalGroup.Crew {
 
-    /// What a member may have differently.
+    /// The settings that may differ between members.
     ///
     /// @param requestTimeout for terms and read indexes
     record Fittings(
@@ -72,7 +72,7 @@ public final class LiveMember implements LocalGroup.Crew {
     private final GroupGateway gateway;
     private final GroupStateMachine machine;
     private final PeerLinks links;
-    private final RemoteSessionService desk;
+    private final RemoteSessionService remoteSessions;
     private final LeaderLink leader;
     private final ServedCheckpoints checkpoints;
     private final List<String> lastWords = new CopyOnWriteArrayList<>();
@@ -128,7 +128,7 @@ public final class LiveMember implements LocalGroup.Crew {
                 new ServedCheckpoints(
                         node.directory().resolve("outgoing"), machine::store, 0, loop, holds);
         member = node.member();
-        desk = new RemoteSessionService(identity.group(), loop);
+        remoteSessions = new RemoteSessionService(identity.group(), loop);
         leader = new LeaderLink(identity.group(), links::channel, loop);
     }
 
@@ -169,7 +169,7 @@ public final class LiveMember implements LocalGroup.Crew {
                             .executor(loop)
                             .addService(service)
                             .addService(service.termService())
-                            .addService(desk.definition())
+                            .addService(remoteSessions.definition())
                             .build()
                             .start();
         } catch (IOException e) {
@@ -206,13 +206,13 @@ public final class LiveMember implements LocalGroup.Crew {
         return links;
     }
 
-    /// A way to the SQL of whoever leads, and the place where others find that of this member.
+    /// Returns this member's link to the leader's SQL layer.
     LeaderLink leader() {
         return leader;
     }
 
-    RemoteSessionService desk() {
-        return desk;
+    RemoteSessionService remoteSessions() {
+        return remoteSessions;
     }
 
     RatisLog log() {
@@ -243,7 +243,7 @@ public final class LiveMember implements LocalGroup.Crew {
         return machine.store().digest();
     }
 
-    /// The line with which a process would have ended, if it would have.
+    /// Returns the message with which the process would have halted, if any.
     Optional<String> lastWords() {
         return lastWords.stream().findFirst();
     }

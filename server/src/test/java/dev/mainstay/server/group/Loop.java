@@ -5,8 +5,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// A member's event loop, as in a node: what comes from the loop itself runs at once. Remembers
-/// what went wrong on it.
+/// A member's event loop. As in a node, a task submitted from the loop runs at once. Records the
+/// failures of its tasks.
 public final class Loop implements Executor, AutoCloseable {
 
     private final LinkedBlockingQueue<Runnable> queue = new LinkedBlockingQueue<>();

@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Who is part of the group, changed through any of its members.
+/// Changes of the membership, through any member.
 class MembersTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

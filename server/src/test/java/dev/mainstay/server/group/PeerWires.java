@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/// The members' calls to each other, within the JVM, obeying a [Firewall]. A call that lost a
-/// message in either direction is silent from then on, until its deadline or until the wires are
-/// healed: then it breaks. Any thread.
+/// The calls between members within one JVM, subject to a [Firewall]. A call that has lost a
+/// message in either direction stays silent until its deadline, or breaks when the network is
+/// healed. Any thread.
 final class PeerWires {
 
     private final Firewall firewall;
@@ -177,7 +177,7 @@ final class PeerWires {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-                // What ends at its caller needs no wire.
+                // A call that the caller ends needs no network.
                 boolean isOwn =
                         status.getCode() == Status.Code.DEADLINE_EXCEEDED
                                 || status.getCode() == Status.Code.CANCELLED;

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is kept, and what becomes of writes when there is no more room.
+/// Retention, and what happens to writes when the disk is full.
 class SpaceTest {
 
     @TempDir Path root;

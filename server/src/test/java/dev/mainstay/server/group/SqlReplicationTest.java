@@ -62,7 +62,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What SQL sees of a group of three: how new its reads are, and how the members stand.
+/// SQL on a group of three: the freshness of reads, and the members' status.
 class SqlReplicationTest {
 
     /// A minute's worth, unless there is news.
@@ -88,11 +88,11 @@ class SqlReplicationTest {
         members.settle();
     }
 
-    /// As a node's SQL does for the others.
+    /// Serves the other members' SQL requests, as a node does.
     private static NodeCluster serve(LiveMember member, GatewayStore store) {
         var cluster = cluster(member);
         var answers = cluster.requestHandler(store.replay(), () -> false, _ -> new byte[1]);
-        member.desk()
+        member.remoteSessions()
                 .open(
                         new RemoteSessionService.Service(
                                 new Database(store).locks(),
@@ -251,7 +251,7 @@ class SqlReplicationTest {
     /// And nobody else has seen it. The old leader says so also if it had to start again.
     @Test
     void s2_whatIsLostWithALeader_isTheEndOfWhatItAcknowledged() throws Exception {
-        // On a busy machine it may step down before it has promised anything.
+        // On a busy machine the leader may step down before it has acknowledged anything.
         var lost = List.<Long>of();
         for (int first = 100; first < 127 && lost.isEmpty(); first += 3) {
             members.settle();
@@ -260,9 +260,9 @@ class SqlReplicationTest {
         assertThat(lost).isNotEmpty();
     }
 
-    /// Answers the transactions that were lost with it.
+    /// Returns the transactions that were lost with the leader.
     ///
-    /// @param first of the three rows that it tries to commit
+    /// @param first the first of the three rows that it tries to commit
     private static List<Long> loseALeader(int first) throws Exception {
         var old = members.awaitLeader();
         var others = members.followersOf(old);
@@ -278,12 +278,12 @@ class SqlReplicationTest {
                     return store.term() != 0 && new FormatGate(old.gateway()).allows(Feature.SQL);
                 });
         var session = new SessionAsyncCommits();
-        var promised = new ArrayList<Long>();
+        var acknowledged = new ArrayList<Long>();
         // What came before is through: only so many entries are under way at a time.
         clientOf(old).put(Client.newKey(), "value");
         members.isolate(old);
         var committing =
-                Thread.startVirtualThread(() -> commitEarly(store, session, first, promised));
+                Thread.startVirtualThread(() -> commitEarly(store, session, first, acknowledged));
         members.awaitLeaderOtherThan(old);
         for (int number = 0; number < 3; number++) {
             assertThat(others.getFirst().store().record(row(first + number))).isNull();
@@ -293,9 +293,9 @@ class SqlReplicationTest {
         session.await(() -> {});
 
         var lost = session.takeLost();
-        int kept = promised.size() - lost.size();
-        assertThat(lost).containsExactlyElementsOf(promised.subList(kept, promised.size()));
-        for (int number = 0; number < promised.size(); number++) {
+        int kept = acknowledged.size() - lost.size();
+        assertThat(lost).containsExactlyElementsOf(acknowledged.subList(kept, acknowledged.size()));
+        for (int number = 0; number < acknowledged.size(); number++) {
             boolean isThere = old.store().record(row(first + number)) != null;
             assertThat(isThere).isEqualTo(number < kept);
         }
@@ -316,9 +316,9 @@ class SqlReplicationTest {
         return new byte[] {Keyspace.TABLE, 77, (byte) number};
     }
 
-    /// @param promised gets the numbers of those that no majority had when they returned
+    /// @param acknowledged receives the ids of the commits that returned before a majority had them
     private static void commitEarly(
-            GatewayStore store, SessionAsyncCommits session, int first, List<Long> promised) {
+            GatewayStore store, SessionAsyncCommits session, int first, List<Long> acknowledged) {
         var database = new Database(store);
         long term = store.term();
         for (int number = first; number < first + 3 && store.term() == term; number++) {
@@ -331,7 +331,7 @@ class SqlReplicationTest {
                 long id = transaction.id();
                 database.commit(transaction, session, new Author("postgres", "postgres", 1), 0);
                 if (session.isUnderWay()) {
-                    promised.add(id);
+                    acknowledged.add(id);
                 }
             } catch (SqlException e) {
                 return; // it led no longer
@@ -431,7 +431,7 @@ class SqlReplicationTest {
         assertThat(all.get(0).gateway().membership().voters()).hasSize(3);
     }
 
-    /// Whether a commit would return after it has looked so often.
+    /// Returns whether a commit's wait for standbys ends within this many checks.
     private static boolean isCopied(
             GatewayStore store, String names, boolean isApplied, int looks) {
         var named = StandbyNames.parse(names);
@@ -539,7 +539,7 @@ class SqlReplicationTest {
             var failure =
                     catchThrowableOfType(SqlException.class, () -> store.commitForClient(effects));
 
-            // Their patience is an hour.
+            // Their timeout is an hour.
             assertFails(SqlState.CANNOT_CONNECT_NOW, () -> store.open(Recency.STRICT));
             var later =
                     new ReplicatedStore.Effects(

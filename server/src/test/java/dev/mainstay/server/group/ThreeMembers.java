@@ -46,7 +46,7 @@ final class ThreeMembers implements AutoCloseable {
         return started(root, LiveMember.Fittings.USUAL, options -> options);
     }
 
-    /// For stories in which the leader is to stay.
+    /// Starts a group for tests in which the leader must not change.
     static ThreeMembers calm(Path root) throws Exception {
         return started(root, LiveMember.Fittings.USUAL, LocalGroup.Options::calm);
     }
@@ -103,7 +103,7 @@ final class ThreeMembers implements AutoCloseable {
         return at(group.awaitLeaderOtherThan(node(former)));
     }
 
-    /// Makes `heir` the leader. A busy machine may take longer than the group waits: then again.
+    /// Makes `target` the leader, and retries if a busy machine makes the transfer time out.
     void handOver(LiveMember heir) throws Exception {
         Await.until(
                 "it leads",
@@ -153,8 +153,8 @@ final class ThreeMembers implements AutoCloseable {
         return at(node);
     }
 
-    /// The end of a story: wires healed, stopped members started, one leader known to all, and the
-    /// same bytes everywhere.
+    /// Ends a test: heals the network, starts the stopped members, waits for one leader, and checks
+    /// that all members hold the same bytes.
     void settle() throws Exception {
         firewall().heal();
         for (var node : group.nodes()) {

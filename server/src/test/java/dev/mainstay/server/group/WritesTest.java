@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What becomes of writes: in a group of three, whatever breaks.
+/// The outcomes of writes in a group of three, under failures.
 class WritesTest {
 
     private static ThreeMembers members;
@@ -221,7 +221,7 @@ class WritesTest {
             for (int i = 0; i < 30; i++) {
                 clientOf(follower).put("large", value);
             }
-            // Who leads forwards nothing, and forgets what it had forwarded.
+            // A leader forwards nothing, and drops what it had forwarded.
         } while (follower.log().standing().term() != term);
 
         assertThat(follower.links().gauges().get("forwarded_bytes"))

@@ -67,7 +67,7 @@ class CheckpointTest {
     private Server server;
     private ManagedChannel channel;
 
-    /// Spoils what the sender sends, as the test says, and notes what it was asked for.
+    /// Corrupts the sender's messages as the test directs, and records the requests.
     private static final class Wire implements ServerInterceptor {
 
         static final Object BREAK = "the connection breaks";

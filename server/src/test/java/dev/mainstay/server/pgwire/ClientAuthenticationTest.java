@@ -28,8 +28,8 @@ class ClientAuthenticationTest {
     @BeforeEach
     void open() throws IOException {
         trusting = PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {});
-        var door = new PgPort.AuthConfig(_ -> false, null, false);
-        asking = PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, door);
+        var auth = new PgPort.AuthConfig(_ -> false, null, false);
+        asking = PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, auth);
     }
 
     @AfterEach

@@ -7,15 +7,15 @@ import org.postgresql.ds.PGSimpleDataSource;
 import org.postgresql.util.PSQLException;
 
 /// Sessions by JDBC, for tests that compare short answers.
-final class Clients {
+public final class Clients {
 
     private Clients() {}
 
-    static Connection connect(PgPort server) throws SQLException {
+    public static Connection connect(PgPort server) throws SQLException {
         return connect(server, "postgres");
     }
 
-    static Connection connect(PgPort server, String user) throws SQLException {
+    public static Connection connect(PgPort server, String user) throws SQLException {
         var source = new PGSimpleDataSource();
         source.setServerNames(new String[] {"127.0.0.1"});
         source.setPortNumbers(new int[] {server.port()});
@@ -24,8 +24,8 @@ final class Clients {
         return source.getConnection();
     }
 
-    /// The first value of the answer, or the error with its code.
-    static String answer(Connection session, String sql) throws SQLException {
+    /// Returns the first value of the result, or the error with its code.
+    public static String answer(Connection session, String sql) throws SQLException {
         try (var statement = session.createStatement()) {
             if (!statement.execute(sql)) {
                 return "";

@@ -15,22 +15,22 @@ public final class DevServer {
     private DevServer() {}
 
     /// @param port 0 takes a free one
-    static PgPort open(int port) throws IOException {
+    public static PgPort open(int port) throws IOException {
         return open(port, new MemoryReplica());
     }
 
     /// @param followers names of others that are said to be there
-    static PgPort open(int port, MemoryReplica replica, String... followers) throws IOException {
+    public static PgPort open(int port, MemoryReplica replica, String... followers) throws IOException {
         var sessions = sessions(replica, 500, List.of(followers));
         return PgPort.open("127.0.0.1", port, sessions, (node, process, key) -> {});
     }
 
     /// The sessions of a new database.
-    static Sessions sessions(int limit) {
+    public static Sessions sessions(int limit) {
         return sessions(new MemoryReplica(), limit);
     }
 
-    static Sessions sessions(MemoryReplica replica, int limit) {
+    public static Sessions sessions(MemoryReplica replica, int limit) {
         return sessions(replica, limit, List.of());
     }
 

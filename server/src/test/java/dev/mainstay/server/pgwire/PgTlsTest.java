@@ -41,8 +41,8 @@ class PgTlsTest {
         }
     }
 
-    private PgPort open(PgPort.AuthConfig door) throws IOException {
-        return PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, door);
+    private PgPort open(PgPort.AuthConfig auth) throws IOException {
+        return PgPort.open("127.0.0.1", 0, sessions, (node, process, key) -> {}, auth);
     }
 
     @AfterEach

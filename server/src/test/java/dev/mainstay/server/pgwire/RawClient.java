@@ -26,7 +26,7 @@ import java.util.List;
 /// `''` is an empty name. After the name of P parameter types may follow in brackets, after the
 /// statement of B the formats of the result: `P a[23,0] select $1`, `B '' a[1] x`. A value `~` is
 /// NULL, one of digits behind `0x` is binary.
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
 
     private static final int VERSION = 3 << 16;
     private static final char CLOSED = 0;
@@ -39,7 +39,7 @@ final class RawClient implements AutoCloseable {
     /// Of the last message.
     private char type;
 
-    RawClient(int port, String database) throws IOException {
+    public RawClient(int port, String database) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(60_000);
         in = new DataInputStream(socket.getInputStream());
@@ -55,12 +55,12 @@ final class RawClient implements AutoCloseable {
         greeting = answers();
     }
 
-    List<String> greeting() {
+    public List<String> greeting() {
         return greeting;
     }
 
     /// Sends a script at once, then reads until as many cycles are over as it asks for.
-    String run(String script) throws IOException {
+    public String run(String script) throws IOException {
         int cycles = 0;
         for (var message : script.split(" \\| ", -1)) {
             char type = message.charAt(0);
@@ -166,7 +166,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /// Answers up to the next ReadyForQuery.
-    List<String> answers() throws IOException {
+    public List<String> answers() throws IOException {
         var answers = new ArrayList<String>();
         do {
             answers.add(next());
@@ -175,7 +175,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /// The next message, which nobody may have asked for.
-    String next() throws IOException {
+    public String next() throws IOException {
         try {
             type = (char) in.readUnsignedByte();
         } catch (EOFException e) {
@@ -188,7 +188,7 @@ final class RawClient implements AutoCloseable {
     }
 
     /// The payload of the next message, which must be a notification.
-    String nextPayload() throws IOException {
+    public String nextPayload() throws IOException {
         if (in.readUnsignedByte() != 'A') {
             throw new IOException("not a notification");
         }

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Whatever a client sends or leaves undone, it gets a clear error or nothing, and others are
-/// served.
+/// Whatever a client sends or omits, it gets a clear error or a closed connection, and other
+/// clients are still served.
 class RudeSqlClientTest {
 
     private static final int LIMIT = 500;
@@ -231,7 +231,7 @@ class RudeSqlClientTest {
         return bytes.toByteArray();
     }
 
-    /// The sign-on and a statement.
+    /// Returns a startup packet and a statement.
     private static byte[] messages(String statement) throws IOException {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);

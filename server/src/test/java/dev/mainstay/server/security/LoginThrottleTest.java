@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// What is done about those who try again and again.
+/// Throttling of repeated login failures.
 class LoginThrottleTest {
 
     private static final long LATER = TimeUnit.SECONDS.toNanos(61);

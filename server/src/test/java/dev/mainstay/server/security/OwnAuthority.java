@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A cluster's own authority in a folder, with the node that keeps its keys and those whom it lets
-/// in. All are for 127.0.0.1.
+/// A cluster's own authority in a folder, with the node that holds its keys and the certificates
+/// that it issues. All are for 127.0.0.1.
 public final class OwnAuthority {
 
     private final Path folder;
@@ -41,7 +41,7 @@ public final class OwnAuthority {
                 out.resolve(name + ".crt"), out.resolve(name + ".key"), out.resolve("ca.crt"));
     }
 
-    /// And lets a node read its files again.
+    /// Revokes a certificate, and makes a node reload its files.
     public void revoke(Tls.Pems whose, Tls node) throws IOException {
         var _ = authority.revoke(whose.certificate());
         node.reload();

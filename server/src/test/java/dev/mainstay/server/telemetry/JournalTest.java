@@ -12,7 +12,7 @@ class JournalTest {
 
     private static final int CODE = 7;
 
-    /// A process of its own: it ends.
+    /// Runs in a process of its own, because it halts.
     static final class Talker {
 
         private Talker() {}

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class GrpcPortTest {
 
-    /// One question to a peer answers the reads of many clients.
+    /// One request to a peer serves the reads of many clients.
     @Test
     void aCallToAPeer_goesOn_whenTheClientsCallThatStartedItIsOver() throws Exception {
         var threads = new NodeThreads();
@@ -56,7 +56,7 @@ class GrpcPortTest {
         }
     }
 
-    /// Clients of etcd take any other end for the one that they asked for, and do not come back.
+    /// etcd's clients take any other status for their own cancellation, and do not reconnect.
     @Test
     void callsThatRun_endAsUnavailable_whenTheNodeStops() throws Exception {
         var threads = new NodeThreads();

@@ -47,7 +47,8 @@ class RaftTlsTest {
         return new RaftTls(Tls.open(files), security, self, isSpokenByAll);
     }
 
-    /// What the called side hears of the caller's first byte. Closing early ends the caller's wait.
+    /// Returns the caller's first byte as the called side receives it. Closing early ends the
+    /// caller's wait.
     @SuppressWarnings("try")
     private static int heard(PeerEncryption caller, PeerEncryption called) throws IOException {
         try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

@@ -59,7 +59,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
         this.eventLoop = eventLoop;
         this.responses =
                 new OutgoingMessages(stream, () -> isOver || stream.isCancelled(), eventLoop);
-        Thread.ofVirtual().name("sql-visitor").start(this::run);
+        Thread.ofVirtual().name("sql-remote-node").start(this::run);
     }
 
     @Override
@@ -178,7 +178,7 @@ final class RemoteNode implements StreamObserver<byte[]> {
     }
 
     private void later(long number, Supplier<byte[]> work) {
-        Thread.ofVirtual().name("sql-visit").start(() -> respond(number, work));
+        Thread.ofVirtual().name("sql-remote-request").start(() -> respond(number, work));
     }
 
     /// Runs a request and sends its response, unless the result is [#DEFERRED].

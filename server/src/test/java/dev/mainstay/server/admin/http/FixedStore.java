@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A store that only knows where it is.
+/// A store that only reports a position.
 final class FixedStore implements Store {
 
     private final Position position;

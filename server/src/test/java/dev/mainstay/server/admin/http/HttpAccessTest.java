@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is answered to other machines; nothing is sent anywhere.
+/// Access to the HTTP port from other machines; nothing is sent over the network.
 class HttpAccessTest {
 
     private static final InetAddress FAR = InetAddress.ofLiteral("192.0.2.1");

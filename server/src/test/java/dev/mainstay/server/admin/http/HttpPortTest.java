@@ -58,7 +58,7 @@ class HttpPortTest {
         assertNo("/replica", "/sync", "/quorum", "/async", "/asynchronous", "/standby-leader");
     }
 
-    /// There may be another one by now.
+    /// Another leader may have been elected by now.
     @Test
     void aLeaderThatNobodyConfirms_isNotPrimary_andLives() throws Exception {
         gateway.become(Role.LEADER, true, SELF, 9);

@@ -23,7 +23,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A gateway that stands still: in whatever role a test, or a fake node, puts it.
+/// A fake gateway that keeps the role that a test or a fake node gives it.
 public final class StandingGateway implements Gateway, Members {
 
     private final List<Member> voters;
@@ -169,7 +169,7 @@ public final class StandingGateway implements Gateway, Members {
         throw notAsked();
     }
 
-    /// The others have another leader, and this one has not heard of it.
+    /// Simulates that the others have elected another leader, without this node's knowledge.
     public void cutOff() {
         isCutOff = true;
     }

@@ -56,13 +56,13 @@ class HbaRulesTest {
 
     private static String method(
             HbaRules rules, InetAddress from, String user, boolean isEncrypted) {
-        var guest = new Client(from, isEncrypted, user, "postgres", "staff"::equals);
-        var rule = rules.find(guest);
+        var client = new Client(from, isEncrypted, user, "postgres", "staff"::equals);
+        var rule = rules.find(client);
         return rule == null ? "none" : rule.method();
     }
 
     @Test
-    void theFirstRowForAGuest_counts() {
+    void theFirstMatchingRow_applies() {
         var rules =
                 HbaRules.parse(
                         """

@@ -19,7 +19,7 @@ class LeaderWaitTest {
     private long nanoTime;
     private long step;
 
-    /// How many looks there were, and from which one on there is a leader.
+    /// The number of polls so far, and the poll from which there is a leader.
     private int looks;
 
     private int ledFrom;

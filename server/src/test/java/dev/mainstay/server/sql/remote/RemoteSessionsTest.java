@@ -33,18 +33,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Two nodes, and between them the way by which transactions of one have locks on the other.
+/// Two nodes, with the link by which transactions of one take locks on the other.
 class RemoteSessionsTest {
 
     private static final Member LEADER =
             new Member(new MemberId("n1", 1), "n1:1", "n1:2", "n1:3", "n1:4");
 
     private final ExecutorService eventLoop = Executors.newSingleThreadExecutor();
-    private final RemoteSessionService desk = new RemoteSessionService(7, eventLoop);
+    private final RemoteSessionService remoteSessions = new RemoteSessionService(7, eventLoop);
     private final Server server =
             InProcessServerBuilder.forName("route")
                     .executor(eventLoop)
-                    .addService(desk.definition())
+                    .addService(remoteSessions.definition())
                     .build();
     private final ManagedChannel channel =
             InProcessChannelBuilder.forName("route").executor(eventLoop).build();
@@ -57,7 +57,7 @@ class RemoteSessionsTest {
     @BeforeEach
     void open() throws IOException {
         server.start();
-        desk.open(
+        remoteSessions.open(
                 new RemoteSessionService.Service(
                         leader.locks(),
                         question -> question,
@@ -88,7 +88,7 @@ class RemoteSessionsTest {
         return transaction;
     }
 
-    /// One that has locked its table, as every writer has before its first row.
+    /// Begins a transaction that has locked its table, as every writer does before its first row.
     private static Transaction writer(Database database) {
         var transaction = begin(database);
         assertThat(transaction.relyOnTable(7, new byte[] {'c', 'r', 7})).isTrue();
@@ -202,7 +202,7 @@ class RemoteSessionsTest {
         }
     }
 
-    /// This test renews no lease, as a node that is frozen.
+    /// This test renews no lease, like a frozen node.
     @Test
     void aSilentNode_losesItsLocks_andCannotCommit() throws Exception {
         var frozen = follower.begin(Isolation.READ_COMMITTED, false, 0, follower.newSession(1));

@@ -1,9 +1,13 @@
-package dev.mainstay.server.pgwire;
+package dev.mainstay.server.sql;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.server.pgwire.RawClient;
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;
@@ -18,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Sessions of a node that another one leads.
+/// Sessions on a follower.
 class StandbyTest {
 
     private static final Pattern ERROR = Pattern.compile("Error\\((.*)\\) Ready");
@@ -71,7 +75,7 @@ class StandbyTest {
         assertThat(answer("SELECT pg_is_in_recovery()")).isEqualTo("f");
     }
 
-    /// How many views of one statement had to be proven.
+    /// Returns how many of a statement's views needed a read index.
     private long proofs(String sql) throws SQLException {
         long before = replica.proofs();
         assertThat(answer(sql)).isEqualTo("0");

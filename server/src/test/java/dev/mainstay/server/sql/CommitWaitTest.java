@@ -1,8 +1,10 @@
-package dev.mainstay.server.pgwire;
+package dev.mainstay.server.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;
@@ -129,7 +131,7 @@ class CommitWaitTest {
         }
     }
 
-    /// An earlier one that is lost takes it along.
+    /// Losing an earlier commit also loses this one.
     @Test
     void s2_aLaterCommitOfTheSession_doesNotSurviveALostOne() throws Exception {
         answer("SET synchronous_commit = off");

@@ -1,8 +1,11 @@
-package dev.mainstay.server.pgwire;
+package dev.mainstay.server.sql;
 
 import static dev.mainstay.server.pgwire.Clients.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;
@@ -11,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Queries that follow the log with a delay. The test says what time it is.
+/// Queries on a standby with `recovery_min_apply_delay`. The test controls the clock.
 class DelayedStandbyTest {
 
     private static final long DELAY = 600;

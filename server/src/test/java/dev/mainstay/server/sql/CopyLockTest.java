@@ -1,10 +1,12 @@
-package dev.mainstay.server.pgwire;
+package dev.mainstay.server.sql;
 
 import static dev.mainstay.server.pgwire.Clients.answer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.Clients;
 import java.io.IOException;
 import java.io.StringReader;
 import java.sql.SQLException;

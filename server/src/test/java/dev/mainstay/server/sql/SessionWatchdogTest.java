@@ -1,9 +1,12 @@
-package dev.mainstay.server.pgwire;
+package dev.mainstay.server.sql;
 
 import static dev.mainstay.server.pgwire.Clients.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.Clients;
 import dev.mainstay.consensus.Await;
 import dev.mainstay.sql.session.Sessions;
 import java.io.IOException;
@@ -14,9 +17,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What a node takes from its sessions: states that are too old, and the life of those whose role
-/// is gone.
-class OversightTest {
+/// The session watchdog: it releases snapshots that are too old, and ends sessions whose role was
+/// dropped.
+class SessionWatchdogTest {
 
     private static final String TOO_OLD = "72000 snapshot too old";
 
@@ -42,7 +45,7 @@ class OversightTest {
         server.close();
     }
 
-    /// A client has its answer a moment before its session waits for it.
+    /// A client has its result a moment before its session becomes idle.
     private void growOld() throws InterruptedException {
         for (int look = 0; look < 20; look++) {
             Thread.sleep(15);
