@@ -147,13 +147,8 @@ public final class SqlServer implements AutoCloseable {
         var formats = new FormatGate(gateway);
         var asyncCommits =
                 new AsyncCommitTracker(gateway, identity.directory().resolve("promised"));
-        var store =
-                new GatewayStore(
-                        gateway,
-                        formats,
-                        dependencies.link,
-                        asyncCommits,
-                        config.limits().requestTimeout());
+        var timeout = config.limits().requestTimeout();
+        var store = new GatewayStore(gateway, formats, dependencies.link, asyncCommits, timeout);
         var database = new Database(store);
         var eventLog = new EventLog(gateway, dependencies.silentMillis, dependencies.offer);
         var digestCheck = new DigestCheck(gateway, dependencies.renew);
@@ -164,13 +159,8 @@ public final class SqlServer implements AutoCloseable {
         cluster.setJoinOptions(() -> ConfiguredTls.joinOptions(config));
         var engine = new SqlEngine(database, cluster);
         int number = CancelForwarder.number(identity.member());
-        var sessions =
-                new Sessions(
-                        database,
-                        new CatalogStore(identity.member().name()),
-                        engine,
-                        number,
-                        SESSIONS_MAX);
+        var catalogs = new CatalogStore(identity.member().name());
+        var sessions = new Sessions(database, catalogs, engine, number, SESSIONS_MAX);
         var answers =
                 cluster.requestHandler(store.replay(), dependencies.isCopying, sessions::tell);
         dependencies.remoteSessions.open(

@@ -20,7 +20,8 @@ public final class DevServer {
     }
 
     /// @param followers names of others that are said to be there
-    public static PgPort open(int port, MemoryReplica replica, String... followers) throws IOException {
+    public static PgPort open(int port, MemoryReplica replica, String... followers)
+            throws IOException {
         var sessions = sessions(replica, 500, List.of(followers));
         return PgPort.open("127.0.0.1", port, sessions, (node, process, key) -> {});
     }

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.Clients;
+import dev.mainstay.server.pgwire.DevServer;
 import java.io.IOException;
 import java.io.StringReader;
 import java.sql.SQLException;

@@ -2,8 +2,8 @@ package dev.mainstay.server.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.PgPort;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,9 +3,9 @@ package dev.mainstay.server.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.server.pgwire.RawClient;
-import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.server.pgwire.RawClient;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;

@@ -3,9 +3,9 @@ package dev.mainstay.server.sql;
 import static dev.mainstay.server.pgwire.Clients.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.pgwire.PgPort;
-import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.Clients;
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;

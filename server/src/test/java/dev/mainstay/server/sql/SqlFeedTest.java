@@ -2,13 +2,13 @@ package dev.mainstay.server.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.mainstay.server.pgwire.PgPort;
-import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.client.RowChange;
 import dev.mainstay.client.RowChange.Operation;
 import dev.mainstay.client.SqlChanges;
 import dev.mainstay.client.SqlCommit;
 import dev.mainstay.client.SqlFeed;
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.PgPort;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.mainstay.server.pgwire.RawClient;
-import dev.mainstay.server.pgwire.PgPort;
-import dev.mainstay.server.pgwire.DevServer;
 import dev.mainstay.server.pgwire.Clients;
+import dev.mainstay.server.pgwire.DevServer;
+import dev.mainstay.server.pgwire.PgPort;
+import dev.mainstay.server.pgwire.RawClient;
 import dev.mainstay.sql.txn.MemoryReplica;
 import java.io.IOException;
 import java.sql.Connection;

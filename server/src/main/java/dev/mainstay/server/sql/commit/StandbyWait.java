@@ -78,7 +78,7 @@ final class StandbyWait {
                 standing.applied().value());
     }
 
-    /// See [dev.mainstay.sql.txn.Database#awaitCopies].
+    /// See [dev.mainstay.sql.txn.ReplicatedStore#awaitCopies].
     boolean await(SyncStandbyRule rule, BooleanSupplier keepsWaiting) {
         long index = gateway.store().position().index();
         while (true) {
