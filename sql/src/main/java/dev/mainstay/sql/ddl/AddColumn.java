@@ -15,7 +15,8 @@ import dev.mainstay.sql.query.Expr;
 import dev.mainstay.sql.type.Formats;
 import java.util.List;
 
-/// ADD COLUMN. Rows that are there stay as they are where one value does for all of them.
+/// ALTER TABLE … ADD COLUMN. Existing rows are not rewritten if one constant value serves for all
+/// of them.
 final class AddColumn {
 
     private final AlterTableState table;
@@ -110,7 +111,7 @@ final class AddColumn {
 
     private void fillWithNull(Column column) {
         if (column.isNotNull()) {
-            // Fails unless the table is empty.
+            // The rewrite fails unless the table is empty.
             table.isRebuilt = true;
             table.values.put(
                     column.number(), new Expr.Const(column.type(), column.typmod(), null, 0));
@@ -125,7 +126,8 @@ final class AddColumn {
                         || ddl.view().userType(type.base()) != null);
     }
 
-    /// What a domain gives to rows that are there: its default or NULL, if it allows that.
+    /// Returns the value of a domain column in existing rows: the domain's default or NULL, checked
+    /// against its constraints.
     private Expr value(UserType domain) {
         var text = domain.defaultText();
         var value =
@@ -141,7 +143,7 @@ final class AddColumn {
         return new Expr.CoerceToDomain(value, domain.oid(), -1, Expr.Form.IMPLICIT_CAST, 0);
     }
 
-    /// A column's own constraint, as the table would have it.
+    /// Turns a column constraint into the equivalent table constraint.
     private static Constraint withColumn(Constraint constraint, String column) {
         var key = constraint.fk();
         var names = List.of(column);

@@ -22,7 +22,8 @@ import dev.mainstay.sql.type.TypeNames;
 import java.util.ArrayList;
 import java.util.List;
 
-/// ALTER COLUMN … TYPE: the column, all that is computed from it, and its values.
+/// ALTER COLUMN … TYPE: changes the column, its default, the indexes and checks over it, and its
+/// values.
 final class AlterColumnType {
 
     private final AlterTableState table;
@@ -114,7 +115,7 @@ final class AlterColumnType {
         }
     }
 
-    /// What a row's value becomes.
+    /// Returns the expression that computes the column's new value from the old row.
     private Expr value(
             Column column,
             ColumnDraft changed,
@@ -177,7 +178,8 @@ final class AlterColumnType {
         }
     }
 
-    /// Whether stored values serve as they are: strings that may not get shorter.
+    /// Returns whether the stored values need no rewrite, which holds for strings whose length
+    /// limit does not shrink.
     private static boolean isSameForm(Column column, ColumnDraft changed, Expr value) {
         boolean areStrings = isString(column.type()) && isString(changed.type);
         boolean isWider =
@@ -199,7 +201,7 @@ final class AlterColumnType {
         return type == Oids.TEXT || type == Oids.VARCHAR;
     }
 
-    /// Indexes and checks over the column are made again for its new type.
+    /// Analyzes the indexes and checks over the column again, for its new type.
     private void rebuildTexts(int column) {
         var relation = table.draft.build();
         var texts = new StoredSqlWriter(ddl);
@@ -220,7 +222,8 @@ final class AlterColumnType {
         return Deparser.forStorage(ddl.view()).expression(text.expression(), relation);
     }
 
-    /// A class that was chosen, such as `text_pattern_ops`, stays and must accept the new type.
+    /// Returns a key's operator class for the new type. An explicit class, such as
+    /// `text_pattern_ops`, stays and must accept that type.
     private int operatorClass(Part part, int type) {
         if (type == part.type()) {
             return part.operatorClass();

@@ -5,7 +5,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import java.util.List;
 
-/// ALTER INDEX, but for its name.
+/// ALTER INDEX. [RenameDdl] handles RENAME.
 final class AlterIndex {
 
     private final DdlStatement ddl;

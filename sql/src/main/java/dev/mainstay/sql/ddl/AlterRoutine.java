@@ -6,7 +6,7 @@ import dev.mainstay.sql.catalog.Routine;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// A function under another name, in another schema, or with another owner.
+/// ALTER FUNCTION or PROCEDURE with RENAME, SET SCHEMA or OWNER TO.
 final class AlterRoutine {
 
     private final DdlStatement ddl;
@@ -53,7 +53,7 @@ final class AlterRoutine {
         return routine;
     }
 
-    /// Texts that name it are written anew.
+    /// Stores the renamed or moved routine, and rewrites the stored SQL that names it.
     private void put(RoutineDraft draft) {
         var moved = draft.build();
         for (var other : ddl.view().routines(moved.name())) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// ALTER SYSTEM: what holds for all sessions of all nodes, unless they say otherwise themselves.
+/// ALTER SYSTEM: sets the defaults for the sessions of all nodes.
 final class AlterSystem {
 
     static final String STANDBY_NAMES = "synchronous_standby_names";
@@ -57,7 +57,7 @@ final class AlterSystem {
         return setting;
     }
 
-    /// What was set for a member that has left can still be taken back.
+    /// Sets a parameter for one member. A setting of a member that has left can still be reset.
     private void setOnMember(Setting setting, String member, VariableSetStmt statement) {
         var name = setting.name().toLowerCase(Locale.ROOT);
         checkChangeable(setting, name);
@@ -76,7 +76,8 @@ final class AlterSystem {
         new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, plain, key);
     }
 
-    /// Members may come later; until then commits may wait.
+    /// Warns of standby names that are not members. They may join later; until then commits may
+    /// wait.
     private void warnOfStrangers(VariableSetStmt statement) {
         if (statement.args().size() != 1
                 || !(statement.args().getFirst() instanceof AConst(var names, _))) {
@@ -91,8 +92,8 @@ final class AlterSystem {
         }
     }
 
-    /// Of those that a node reads from its own options only this product's, and those that the
-    /// cluster obeys.
+    /// Refuses parameters that ALTER SYSTEM cannot set. Of those with context SIGHUP, it can set
+    /// `ha.*` and the cluster-wide ones.
     private static void checkChangeable(Setting setting, String name) {
         switch (setting.context()) {
             case USER, SUPERUSER -> {}

@@ -8,8 +8,9 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.txn.lock.TableLockMode;
 
-/// ALTER TABLE and its like: each action changes a draft of the descriptor; what the rows need is
-/// done once, at the end.
+/// ALTER TABLE, and ALTER of other relations; PostgreSQL's counterpart is `tablecmds.c`. Each
+/// action changes a draft of the descriptor, and the rows are rewritten or checked once, at the
+/// end.
 final class AlterTable {
 
     private final DdlStatement ddl;
@@ -75,7 +76,7 @@ final class AlterTable {
         return strongest;
     }
 
-    /// Views and their like take few actions.
+    /// Refuses an action that this kind of relation does not support.
     private static void checkKind(Relation relation, AlterTableCmd action) {
         boolean isFine =
                 switch (relation.kind()) {

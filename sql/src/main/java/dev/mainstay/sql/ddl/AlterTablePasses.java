@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The actions of one ALTER TABLE, in the order in which they can be done: what goes, goes first;
-/// constraints come when all columns are there.
+/// Orders the actions of one ALTER TABLE into passes, as PostgreSQL does: drops come first, and
+/// constraints once all columns exist.
 final class AlterTablePasses {
 
     private enum Pass {
@@ -31,10 +31,10 @@ final class AlterTablePasses {
         return passes.computeIfAbsent(pass, _ -> new ArrayList<>());
     }
 
-    /// An action may add others for its own pass or later ones.
+    /// Runs the actions pass by pass. An action may add others to its own pass or a later one.
     void forEach(Consumer<AlterTableCmd> worker) {
         for (var pass : Pass.values()) {
-            // Its list may come into being and grow meanwhile.
+            // The list may grow during the loop.
             for (int i = 0; i < actions(pass).size(); i++) {
                 worker.accept(actions(pass).get(i));
             }

@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// A relation in the hands of ALTER TABLE: its draft, and what must be done to its rows at the end.
+/// The state of one ALTER TABLE: the relation's draft, and the work on its rows that is due at the
+/// end. PostgreSQL's `AlteredTableInfo`.
 final class AlterTableState {
 
     final DdlStatement ddl;
@@ -28,19 +29,19 @@ final class AlterTableState {
 
     final AlterTablePasses queue = new AlterTablePasses();
 
-    /// The descriptor by which rows are stored at present.
+    /// The descriptor by which the rows are currently stored.
     Relation before;
 
     RelationDraft draft;
 
-    /// What columns become, from the old row; see [TableRewrite#rewrite].
+    /// The expressions that compute changed columns from the old row; see [TableRewrite#rewrite].
     final Map<Integer, Expr> values = new HashMap<>();
 
-    /// The values that old rows have in new columns, which need no storing unless the rows are
-    /// written anyway.
+    /// The constant values of new columns in old rows. They are stored only if the table is
+    /// rewritten anyway.
     final Map<Integer, Expr> constants = new HashMap<>();
 
-    /// Whether rows must be written anew.
+    /// Whether the table must be rewritten.
     boolean isRebuilt;
 
     final List<Index> newIndexes = new ArrayList<>();
@@ -54,7 +55,7 @@ final class AlterTableState {
         this.draft = new RelationDraft(relation);
     }
 
-    /// 42703 if there is no such column.
+    /// Returns the column, or throws 42703.
     Column column(String name) {
         var column = draft.column(name);
         if (column == null) {
@@ -108,7 +109,7 @@ final class AlterTableState {
         }
     }
 
-    /// Errors in what is done here have no position, as clients know it.
+    /// Runs an action and strips the position from its errors, as clients expect of ALTER TABLE.
     static void unplaced(Runnable action) {
         try {
             action.run();
@@ -117,12 +118,12 @@ final class AlterTableState {
         }
     }
 
-    /// Lets other parts of DDL see the changes so far.
+    /// Stores the draft, so that other DDL code sees the changes so far.
     private void store() {
         ddl.put(draft.build());
     }
 
-    /// Stores the sequences that new columns own, after the columns.
+    /// Stores the draft, and then the sequences that its new columns own.
     void store(List<Relation> sequences) {
         if (!sequences.isEmpty()) {
             store();
@@ -130,7 +131,7 @@ final class AlterTableState {
         }
     }
 
-    /// Goes on from what they have made of it.
+    /// Reloads the draft after other DDL code has changed the relation.
     private void reload() {
         var now = ddl.view().relation(draft.oid);
         if (now == null) {
@@ -295,8 +296,8 @@ final class AlterTableState {
         draft.change(column, changed -> changed.withNotNull(false));
     }
 
-    /// Stores the descriptor and does what the rows need, all of it in one pass if they are written
-    /// anyway.
+    /// Stores the descriptor, then rewrites the table or fills its new indexes, and validates
+    /// constraints.
     private void finish() {
         var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
         var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed);

@@ -28,11 +28,11 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Mends what concurrent DDL could leave in a build without [ObjectLocks]: objects whose schema,
-/// owner or grantee was dropped while they were made. The schema or role comes back under its oid
-/// and a new name. An object that lacks a type, function or table is only reported.
+/// Repairs what concurrent DDL could leave behind in a build without [ObjectLocks]: objects whose
+/// schema, owner or grantee was dropped while they were created. The schema or role is restored
+/// under its oid and a new name. An object that lacks a type, function or table is only reported.
 public final class CatalogRepair {
-    /// A schema's name before a dot, as stored SQL has it.
+    /// Matches a schema name and its dot in stored SQL.
     private static final String QUALIFIER = "(?:\"(?:[^\"]|\"\")+\"|[\\p{L}\\p{N}_$]+)\\.";
 
     private final Transaction transaction;
@@ -47,12 +47,14 @@ public final class CatalogRepair {
         this.catalog = editor.original();
     }
 
-    /// Runs in a transaction of its own, on the leader. Answers a sentence for each finding.
+    /// Repairs the catalog in a transaction of its own, on the leader. Returns a sentence for each
+    /// finding.
     public static List<String> run(Database database, CatalogStore store) {
         return run(database, store, repair -> repair.catalog.objects().forEach(repair::check));
     }
 
-    /// Keeps queries from using an index whose keys are outdated and cannot be made again.
+    /// Marks an index invalid whose keys are outdated and cannot be rebuilt, so that queries do not
+    /// use it.
     public static void invalidate(Database database, CatalogStore store, int index) {
         var _ = run(database, store, repair -> repair.invalidate(index));
     }
@@ -171,7 +173,7 @@ public final class CatalogRepair {
         }
     }
 
-    /// Defaults and views name sequences and tables with the old name of their schema.
+    /// Replaces the old schema name by which defaults and views qualify a sequence or table.
     private static void requalify(RelationDraft draft, String relation, String schema) {
         var named =
                 Pattern.compile(

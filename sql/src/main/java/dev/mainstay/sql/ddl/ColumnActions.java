@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 
-/// Actions on one column that leave rows alone: defaults, identity, hints.
+/// The actions of ALTER COLUMN that do not touch rows: defaults, identity and storage settings.
 final class ColumnActions {
 
     private final AlterTableState table;
@@ -64,7 +64,7 @@ final class ColumnActions {
         }
     }
 
-    /// EXTERNAL is e, EXTENDED x.
+    /// Returns the `attstorage` letter of EXTERNAL or EXTENDED.
     private static char letter(String storage) {
         return storage.equalsIgnoreCase("extended") ? 'x' : 'e';
     }
@@ -212,7 +212,7 @@ final class ColumnActions {
         var owned = sequence.sequence();
         table.draft.change(column, changed -> changed.withIdentity(IdentityKind.NONE));
         if (owned != null) {
-            // On its own, it can be dropped.
+            // The sequence can be dropped only once no column owns it.
             var alone = SequenceDdl.withOwner(sequence, owned, 0, 0);
             ddl.put(alone);
             new ObjectRemoval(ddl)

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Makes columns from their definitions: type, collation, NULL, DEFAULT, serial, identity. Keys,
-/// checks and references are left to the table.
+/// Builds columns from their definitions: type, collation, NULL, DEFAULT, serial and identity. The
+/// caller handles keys, checks and foreign keys.
 final class ColumnDdl {
 
     private static final int COLUMNS_MAX = 1_600;
@@ -43,7 +43,8 @@ final class ColumnDdl {
     private final DdlStatement ddl;
     private final GeneratedNames naming;
 
-    /// Sequences that new columns own. Stored after the table, whose columns they name.
+    /// The sequences that new columns own. They are stored after the table, since they name its
+    /// columns.
     final List<Relation> sequences = new ArrayList<>();
 
     ColumnDdl(DdlStatement ddl, GeneratedNames naming) {
@@ -51,7 +52,7 @@ final class ColumnDdl {
         this.naming = naming;
     }
 
-    /// What a column's constraints say of the column itself.
+    /// The constraints of a column definition that describe the column itself.
     private static final class Said {
         boolean isNull;
         boolean isNotNull;
@@ -60,7 +61,7 @@ final class ColumnDdl {
         @Nullable Constraint generated;
     }
 
-    /// Adds the column; its default is written once all columns are there, by [#finish].
+    /// Adds the column. [#finish] sets its default once all columns exist.
     void add(RelationDraft table, ColumnDef definition) {
         var name = definition.colname();
         checkName(table, name);
@@ -86,7 +87,7 @@ final class ColumnDdl {
             column.settings = Map.of("compression", compression);
         }
         var said = said(table, definition, serial != null);
-        // Others must not be made from it, whichever comes first.
+        // Marked now, so that no generated column can use this one, whichever is defined first.
         column.isGenerated = said.generated != null;
         column.isNotNull = said.isNotNull || serial != null || said.identity != null;
         if (said.isNull && column.isNotNull) {
@@ -150,7 +151,7 @@ final class ColumnDdl {
         }
     }
 
-    /// The collation that COLLATE gives to a column, a domain or an index's key of this type.
+    /// Resolves the COLLATE clause of a column, domain or index key of this type.
     static int collation(DdlStatement ddl, int type, List<String> name, int location) {
         int found = Collations.find(name, location);
         if (TypeStorage.of(type, ddl.view()).collation() == 0) {
@@ -256,7 +257,7 @@ final class ColumnDdl {
         column.identity = constraint.generatedWhen();
     }
 
-    /// Writes the default or the generation expression of a column that is in the table by now.
+    /// Sets the default or the generation expression of a column that [#add] has added.
     void finish(RelationDraft table, ColumnDef definition) {
         for (var constraint : definition.constraints()) {
             var written = constraint.rawExpr();
@@ -293,7 +294,7 @@ final class ColumnDdl {
             throw DdlErrors.syntax("for a generated column, GENERATED ALWAYS must be specified")
                     .at(constraint.location() + 1);
         }
-        // Its columns are looked up in a table where it is itself marked as generated.
+        // Mark the column first, so that a reference to itself is refused.
         table.change(
                 column,
                 draft -> {

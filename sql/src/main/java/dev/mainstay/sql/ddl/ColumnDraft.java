@@ -5,7 +5,7 @@ import dev.mainstay.sql.kind.IdentityKind;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A column while a statement makes or changes it.
+/// A mutable copy of a column, for the statement that creates or changes it.
 final class ColumnDraft {
 
     final int number;

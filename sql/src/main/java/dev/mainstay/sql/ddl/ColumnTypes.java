@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// Which types a column may have: values must be storable, and finite.
+/// Checks that a column's type can be stored: it is no pseudo-type, and does not contain itself.
 final class ColumnTypes {
 
     private final DdlStatement ddl;

@@ -7,7 +7,7 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A constraint while a statement makes or changes it.
+/// A mutable copy of a constraint, for the statement that creates or changes it.
 final class ConstraintDraft {
 
     final int oid;

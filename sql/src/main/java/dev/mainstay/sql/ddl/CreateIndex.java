@@ -20,7 +20,7 @@ import dev.mainstay.sql.txn.lock.TableLockMode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// CREATE INDEX. CONCURRENTLY builds it like any other.
+/// CREATE INDEX. CONCURRENTLY is accepted, and builds the index in the ordinary way.
 final class CreateIndex {
 
     private final DdlStatement ddl;
@@ -190,7 +190,8 @@ final class CreateIndex {
         return column.number();
     }
 
-    /// What is wrong with its constants shall be found now, not by everybody who reads the table.
+    /// Evaluates the constant parts of an index expression, so that they fail now and not in every
+    /// query of the table.
     private void checkConstants(Expr expression) {
         if (ExprTree.contains(
                 expression, part -> part instanceof Expr.Var || part instanceof Expr.CaseValue)) {

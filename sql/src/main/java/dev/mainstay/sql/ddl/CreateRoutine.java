@@ -59,7 +59,7 @@ final class CreateRoutine {
 
     private void put(RoutineDraft draft) {
         var routine = draft.build();
-        // It may call itself.
+        // Stored before its body is checked, since it may call itself.
         ddl.put(routine);
         if (!"off".equals(ddl.context.env().setting("check_function_bodies"))) {
             RoutineExecutor.check(routine, ddl.view(), ddl.context.env().formats());
@@ -101,7 +101,8 @@ final class CreateRoutine {
             return;
         }
         for (var other : before) {
-            // An OUT parameter may be called as an IN one, for the sake of old functions in SQL.
+            // An OUT parameter may have the name of an IN parameter, for the sake of old SQL
+            // functions.
             boolean mayMeet =
                     (mode == ParameterMode.IN) != (other.mode() == ParameterMode.IN)
                             && mode != ParameterMode.TABLE;
@@ -124,7 +125,7 @@ final class CreateRoutine {
         return new SqlException(SqlState.INVALID_FUNCTION_DEFINITION, message);
     }
 
-    /// 42704 without a place: the statement's text is another one for whoever reads it.
+    /// Resolves a type name. Errors have no position.
     private int type(TypeName written) {
         try {
             return used(written);
@@ -147,7 +148,7 @@ final class CreateRoutine {
         return type;
     }
 
-    /// `table.column%TYPE`.
+    /// Resolves `table.column%TYPE`.
     private int ofColumn(TypeName written) {
         var names = written.names();
         var schema = names.size() > 2 ? names.get(names.size() - 3) : null;
@@ -271,7 +272,8 @@ final class CreateRoutine {
         put(draft);
     }
 
-    /// What callers rely on may not change.
+    /// Returns the error message if the replacement changes something that callers rely on, else
+    /// null.
     private static @Nullable String difference(Routine known, RoutineDraft draft) {
         if (known.returnType() != draft.returnType || known.returnsSet() != draft.returnsSet) {
             return "cannot change return type of existing function";

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE TABLE: columns first, then what is said about them together: keys, checks, references.
+/// CREATE TABLE: adds the columns first, then keys, checks and foreign keys.
 final class CreateTable {
 
     private final DdlStatement ddl;
@@ -24,7 +24,7 @@ final class CreateTable {
     private final List<KeyConstraintDdl.Wanted> keys = new ArrayList<>();
     private final List<Constraint> checks = new ArrayList<>();
 
-    /// A reference and the columns that refer.
+    /// A foreign key and its referencing columns.
     private record Referring(Constraint constraint, List<String> columns) {}
 
     private final List<Referring> references = new ArrayList<>();
@@ -85,7 +85,7 @@ final class CreateTable {
         }
     }
 
-    /// An empty new table, or null if IF NOT EXISTS found one.
+    /// Returns the draft of a new table without columns, or null if IF NOT EXISTS found one.
     @Nullable RelationDraft begin(RangeVar name, boolean ifNotExists) {
         int namespace = namespace(name);
         var table = name.relname();
@@ -108,7 +108,7 @@ final class CreateTable {
         }
     }
 
-    /// A new relation that has rows, with their type.
+    /// Returns the draft of a new relation, with oids for its row type.
     static RelationDraft draft(
             DdlStatement ddl, int namespace, String name, RelationKind kind, boolean isUnlogged) {
         ddl.checkCreatable(namespace, name);

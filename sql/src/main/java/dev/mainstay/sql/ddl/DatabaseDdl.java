@@ -8,7 +8,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.setting.SettingList;
 import java.util.ArrayList;
 
-/// The one database that there is, by its name; and settings as it stores them.
+/// Resolves the name of the only database, and formats the values of stored settings.
 final class DatabaseDdl {
 
     private DatabaseDdl() {}
@@ -21,7 +21,8 @@ final class DatabaseDdl {
         return BuiltInObjects.DATABASE;
     }
 
-    /// PostgreSQL renames no database from a session in it, and there is no other to be in.
+    /// Refuses ALTER DATABASE … RENAME: as in PostgreSQL, a session cannot rename its own database,
+    /// and there is no other.
     static void refuseRename(DdlStatement ddl, String old, String name) {
         var _ = get(old);
         ddl.permissions().checkDatabaseOwner();
@@ -34,7 +35,7 @@ final class DatabaseDdl {
                 SqlState.FEATURE_NOT_SUPPORTED, "current database cannot be renamed");
     }
 
-    /// The value of SET as one text.
+    /// Returns the arguments of SET as one text.
     static String value(VariableSetStmt set) {
         var name = String.valueOf(set.name());
         if (SettingList.find(name) == null && name.indexOf('.') < 0) {

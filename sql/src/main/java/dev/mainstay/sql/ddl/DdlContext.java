@@ -6,7 +6,7 @@ import dev.mainstay.sql.table.TableRewrite;
 import dev.mainstay.sql.txn.Database;
 import dev.mainstay.sql.txn.Transaction;
 
-/// What a DDL statement works with. The transaction has begun the statement; notices go to
+/// The inputs of a DDL statement. The transaction has already begun the statement; notices go to
 /// [Env#tell].
 public record DdlContext(
         Database database,

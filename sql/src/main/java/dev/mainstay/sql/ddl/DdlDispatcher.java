@@ -7,7 +7,8 @@ import dev.mainstay.sql.ast.Statement;
 import dev.mainstay.sql.ast.TableStmt;
 import dev.mainstay.sql.error.SqlException;
 
-/// Gives each statement to the class that carries it out. Answers the number of rows, or -1.
+/// Passes each DDL statement to the class that runs it, like PostgreSQL's `ProcessUtility`. Returns
+/// the number of rows written, or -1.
 final class DdlDispatcher {
 
     private final DdlStatement ddl;

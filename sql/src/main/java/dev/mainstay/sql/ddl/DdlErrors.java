@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// Errors that several statements give.
+/// Errors that several DDL statements share.
 final class DdlErrors {
 
     private DdlErrors() {}

@@ -9,18 +9,19 @@ import dev.mainstay.sql.error.SqlState;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out statements that change the catalog, as part of their transaction.
+/// The entry point for DDL: runs a statement within its transaction, and restarts it if concurrent
+/// DDL got in between.
 public final class DdlExecutor {
 
     private DdlExecutor() {}
 
-    /// Answers the number of rows that CREATE TABLE AS and its like wrote, else -1. Later
-    /// statements of the transaction see the change.
+    /// Runs a statement, whose changes later statements of the transaction see. Returns the number
+    /// of rows that it wrote from a query, as CREATE TABLE AS does, or -1.
     public static long run(Statement statement, DdlContext context) {
         return run(context, ddl -> new DdlDispatcher(ddl).run(statement));
     }
 
-    /// Does what temporary tables do when their transaction commits. Call it before.
+    /// Runs the ON COMMIT actions of temporary tables. Call it before the commit.
     public static void finish(DdlContext context) {
         run(
                 context,
@@ -30,7 +31,7 @@ public final class DdlExecutor {
                 });
     }
 
-    /// Builds the indexes of a table again whose entries may be outdated: see [Reindex].
+    /// Rebuilds those indexes of a table whose entries may be outdated: see [Reindex].
     ///
     /// @param index the name of the only index to build; null for all
     public static void reindex(Relation table, @Nullable String index, DdlContext context) {

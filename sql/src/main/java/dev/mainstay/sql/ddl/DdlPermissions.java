@@ -19,7 +19,7 @@ import dev.mainstay.sql.kind.RoutineKind;
 import dev.mainstay.sql.query.Query;
 import java.util.List;
 
-/// What the session's user may make and change: 42501 where it may not.
+/// Checks that the current role may create or change an object, and throws 42501 if not.
 final class DdlPermissions {
 
     private final DdlStatement ddl;
@@ -42,7 +42,7 @@ final class DdlPermissions {
         return user.isSuperuser();
     }
 
-    /// Whether it may do all that the other role may.
+    /// Returns whether the current role has all privileges of `role`.
     boolean isMemberOf(int role) {
         return user.isSuperuser() || user.oid() == role || rights(user).hasPrivilegesOf(role);
     }
@@ -63,7 +63,7 @@ final class DdlPermissions {
         checkOwner(found, kind(found.kind()));
     }
 
-    /// @param kind as the error calls it
+    /// @param kind the kind of object, for the error message
     void checkOwner(DdlStatement.Found found, String kind) {
         if (!isMemberOf(found.relation().owner())) {
             throw denied("must be owner of " + kind + " " + found.name());
@@ -122,7 +122,7 @@ final class DdlPermissions {
         }
     }
 
-    /// Who owns a schema may drop whatever lies in it.
+    /// Returns whether the current role owns the schema, and so may drop anything in it.
     boolean ownsSchema(int namespace) {
         var known = ddl.view().namespace(namespace);
         return known != null && isMemberOf(known.owner());
@@ -154,7 +154,7 @@ final class DdlPermissions {
         }
     }
 
-    /// That columns, domains and functions may be made of a type.
+    /// Checks USAGE on a type, which columns, domains and functions of that type need.
     void checkUsage(int oid) {
         var known = ddl.view().type(oid);
         var type = ddl.view().userType(known != null && known.isArray() ? known.element() : oid);
@@ -164,7 +164,7 @@ final class DdlPermissions {
         }
     }
 
-    /// @param isTrusted whether others than superusers may
+    /// @param isTrusted whether roles other than superusers may install it
     void checkCreateExtension(String name, boolean isTrusted) {
         if (!isTrusted && !user.isSuperuser()) {
             throw denied("permission denied to create extension \"" + name + "\"")
@@ -194,7 +194,7 @@ final class DdlPermissions {
         }
     }
 
-    /// One can't give away what the new owner could not have made there itself.
+    /// Checks a change of owner: the new owner must be allowed to create objects in the schema.
     void checkNewOwner(int owner, int namespace) {
         if (!user.isSuperuser()) {
             checkMember(owner);
@@ -213,7 +213,7 @@ final class DdlPermissions {
         AccessControl.checkAny(ddl.view(), user.oid(), relation, "r");
     }
 
-    /// That foreign keys may point to these columns.
+    /// Checks the REFERENCES privilege on these columns.
     void checkReferences(Relation table, List<Relation.Column> columns) {
         var rights = rights(user);
         if (columns.stream()
@@ -226,7 +226,7 @@ final class DdlPermissions {
         }
     }
 
-    /// That the user may run the query behind a new table.
+    /// Checks that the current role may run the query that fills a new table.
     void check(Query query) {
         check(query, user.oid());
     }

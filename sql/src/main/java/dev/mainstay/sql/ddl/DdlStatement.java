@@ -25,11 +25,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// One statement at work: the catalog with its changes, and what all kinds of statements need to
-/// find and name things.
+/// One running DDL statement: the catalog with its changes so far, and the name look-ups, locks and
+/// notices that all kinds of statements use.
 final class DdlStatement {
 
-    /// Checks that wait for the commit do without the index.
+    /// The one command that open cursors and deferred checks do not block.
     static final String DROP_INDEX = "DROP INDEX";
 
     final DdlContext context;
@@ -63,7 +63,8 @@ final class DdlStatement {
         new OwnerGrants(this).follow(before, object);
     }
 
-    /// Before anything is written under numbers that the relation has not had.
+    /// Declares the relation's new storage numbers to the transaction, before anything is written
+    /// under them.
     private void beginStorage(Relation relation) {
         var known =
                 editor.current(relation) instanceof Relation before
@@ -124,7 +125,7 @@ final class DdlStatement {
         return context.env().engine().cluster().nodes().stream().map(Cluster.Node::name).toList();
     }
 
-    /// Says something once the statement is over: it may have to begin again.
+    /// Queues a notice until the statement ends, because the statement may restart.
     void tell(Notice notice) {
         notices.add(notice);
     }
@@ -146,7 +147,7 @@ final class DdlStatement {
         return new DdlPermissions(this);
     }
 
-    /// The role that new objects belong to.
+    /// Returns the current role, which owns new objects.
     int owner() {
         int role = backend().currentRole();
         if (view().role(role) == null) {
@@ -173,7 +174,7 @@ final class DdlStatement {
         };
     }
 
-    /// The schema of this name, 3F000 if there is none.
+    /// Returns the oid of a schema, or throws 3F000.
     int namespace(String name) {
         if (name.equals("pg_temp")) {
             return temporaryNamespace();
@@ -189,7 +190,7 @@ final class DdlStatement {
         return new TemporaryObjects(this).namespace();
     }
 
-    /// The schemas in which a function is looked for.
+    /// Returns the schemas in which a routine is searched.
     List<Integer> routinePath(@Nullable String schema) {
         if (schema == null) {
             return view().searchPath().stream().filter(each -> session(each) == 0).toList();
@@ -199,7 +200,7 @@ final class DdlStatement {
         return List.of(namespace);
     }
 
-    /// Where a new relation goes.
+    /// Returns the schema for a new relation.
     int creationNamespace(RangeVar name) {
         checkDatabase(name);
         var schema = name.schemaname();
@@ -230,12 +231,12 @@ final class DdlStatement {
         return namespace;
     }
 
-    /// As [#creationNamespace], of a name in parts.
+    /// Returns the schema for a new object with this qualified name.
     int creationNamespace(List<String> name) {
         return creationNamespace(name.size() > 1 ? name.get(name.size() - 2) : null);
     }
 
-    /// Nothing can be made in the schemas that are computed.
+    /// Refuses to create an object in `pg_catalog` or `ha`.
     void checkCreatable(int namespace, String name) {
         if (namespace == BuiltInObjects.PG_CATALOG || namespace == BuiltInObjects.HA) {
             var schema = namespace == BuiltInObjects.HA ? "ha" : "pg_catalog";
@@ -246,12 +247,13 @@ final class DdlStatement {
         }
     }
 
-    /// What relations of this schema have as their session: that of the temporary one.
+    /// Returns `Relation.session` for the relations of a schema: its oid if it is this session's
+    /// temporary schema, else 0.
     long session(int namespace) {
         return namespace == context.catalog().temporaryNamespace() ? namespace : 0;
     }
 
-    /// The version of the keys of a new index: the newest that every member can read.
+    /// Returns the key version for a new index: the newest that every member can read.
     int keyVersion() {
         return allows(Feature.MORE_KEY_TYPES) ? 1 : 0;
     }
@@ -265,14 +267,13 @@ final class DdlStatement {
         }
     }
 
-    /// What a name means: a relation, or the table of an index.
+    /// The result of a name look-up: a relation, or an index with its table.
     record Found(Relation relation, Relation.@Nullable Index index) {
 
         String name() {
             return index == null ? relation.name() : index.name();
         }
 
-        /// As in `pg_class`.
         RelationKind kind() {
             return index == null ? relation.kind() : RelationKind.INDEX;
         }
@@ -312,7 +313,7 @@ final class DdlStatement {
         return null;
     }
 
-    /// 42P01 or 3F000 if there is none.
+    /// Looks up a relation or index, or throws 42P01 or 3F000.
     Found get(RangeVar name) {
         checkDatabase(name);
         var schema = name.schemaname();
@@ -326,13 +327,14 @@ final class DdlStatement {
         return found;
     }
 
-    /// Takes the lock of a relation that the statement is about to change.
+    /// Locks a relation that the statement is about to change.
     void lock(Relation relation, int mode) {
         checkChangeable(relation.oid(), relation.name());
         locks.lock(relation, mode);
     }
 
-    /// 55006 if this transaction still reads, writes or checks rows by the table as it is.
+    /// Throws 55006 if this transaction still reads or writes the table, or has deferred checks on
+    /// it.
     void checkUnused(Relation table, String command) {
         var transaction = context.transaction();
         boolean isActive =

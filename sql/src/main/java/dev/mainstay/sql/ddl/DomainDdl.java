@@ -79,7 +79,7 @@ final class DomainDdl {
                         List.of()));
     }
 
-    /// Stores a domain that has a new default or check, with the objects that its texts name.
+    /// Stores a domain that has a new default or check, with the objects that their SQL names.
     private void store(UserType domain) {
         if (!ddl.allows(Feature.DOMAIN_REFERENCES)) {
             ddl.put(domain);
@@ -89,7 +89,7 @@ final class DomainDdl {
         ddl.put(domain.withReferences(words.references(domain, ddl.view())));
     }
 
-    /// What the constraints say.
+    /// The constraints of a domain definition.
     private static final class Said {
         boolean isNotNull;
         @Nullable String defaultText;
@@ -172,7 +172,7 @@ final class DomainDdl {
         return new Check(ddl.newOid(), name, text, !constraint.attributes().skipValidation());
     }
 
-    /// A relation whose only column is VALUE.
+    /// Returns a relation whose only column is VALUE, against which checks are analyzed.
     private static Relation value(int type, int typmod) {
         var draft = new RelationDraft(0, 0, "", RelationKind.COMPOSITE_TYPE, 0);
         var column = new ColumnDraft(1, "value", type);
@@ -181,7 +181,7 @@ final class DomainDdl {
         return draft.build();
     }
 
-    /// With [Expr.CaseValue] in the place of that column.
+    /// Replaces the column VALUE by [Expr.CaseValue].
     private static Expr named(Expr expression) {
         return expression instanceof Expr.Var column
                 ? new Expr.CaseValue(column.type(), column.typmod(), true)
@@ -303,7 +303,7 @@ final class DomainDdl {
                 "constraint \"%s\" of domain \"%s\" does not exist".formatted(name, domain.name()));
     }
 
-    /// Values in tables are not looked at yet.
+    /// Refuses the change if a table uses the domain, because stored values are not validated.
     private void checkUnused(UserType domain, String what) {
         CatalogView catalog = ddl.view();
         var users = new RowTypeUsers(ddl, domain.oid());

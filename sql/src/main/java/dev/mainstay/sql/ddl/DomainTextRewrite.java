@@ -12,7 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A domain's default and checks, understood while the old names hold, to be written with new ones.
+/// A domain's default and checks, analyzed before a rename so that they can be written with the new
+/// names.
 final class DomainTextRewrite {
 
     private final int oid;
@@ -37,7 +38,8 @@ final class DomainTextRewrite {
         return oid;
     }
 
-    /// The objects that the texts name. The dependent is the oid of a check, or 0 for the default.
+    /// Returns the objects that the SQL names. The dependent is the oid of a check, or 0 for the
+    /// default.
     List<Reference> references(UserType domain, CatalogView catalog) {
         var found = new ArrayList<Reference>();
         if (value != null) {

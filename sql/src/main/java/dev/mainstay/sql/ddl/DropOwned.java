@@ -22,7 +22,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// DROP OWNED: what roles have made, and what they were granted. Afterwards they can be dropped.
+/// DROP OWNED: drops the objects that roles own and revokes their privileges, so that the roles can
+/// be dropped.
 final class DropOwned {
 
     private final DdlStatement ddl;
@@ -79,7 +80,7 @@ final class DropOwned {
         };
     }
 
-    /// A column's sequence goes with it.
+    /// Returns whether this is a sequence that a column owns, and that is dropped with the column.
     private static boolean isPart(Relation relation) {
         var sequence = relation.sequence();
         return sequence != null && sequence.ownerTable() != 0;
@@ -92,7 +93,7 @@ final class DropOwned {
         }
         var owner = grants.column() == 0 ? owner(grants) : null;
         if (owner != null) {
-            // What they have handed on goes too.
+            // The privileges that these roles have granted to others are revoked too.
             left =
                     new GrantList(
                                     left(new GrantList(grants.list(), owner).adopted().grants()),

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What goes when some objects are dropped: their parts, and what depends on them. Finds it, and
-/// complains or tells as PostgreSQL does.
+/// Finds everything that a DROP removes: the targets, their parts and their dependents. Reports the
+/// dependents as PostgreSQL's `dependency.c` does.
 final class DropPlan {
 
     private static final int REPORTED_MAX = 100;
@@ -28,8 +28,8 @@ final class DropPlan {
     private final Map<ObjectAddress, Edge> owners = new HashMap<>();
     private final ObjectDescriptions descriptions;
 
-    /// What goes, in the order in which PostgreSQL finds it, with what made it go; null for what
-    /// the statement names.
+    /// The objects to drop in PostgreSQL's order, each with the dependency that led to it; null for
+    /// a target.
     private final Map<ObjectAddress, @Nullable Edge> found = new LinkedHashMap<>();
 
     private final Set<ObjectAddress> targets = new java.util.HashSet<>();
@@ -44,7 +44,7 @@ final class DropPlan {
         }
     }
 
-    /// Everything that goes with the targets, they included, dependent things first.
+    /// Returns the targets and everything that is dropped with them, dependents first.
     List<ObjectAddress> of(List<ObjectAddress> wanted) {
         targets.addAll(wanted);
         wanted.forEach(this::checkIsWhole);
@@ -55,7 +55,8 @@ final class DropPlan {
         return List.copyOf(found.keySet());
     }
 
-    /// Tells what [#of] has found beside the targets and their parts. 2BP01 with RESTRICT.
+    /// Reports the dependents that [#collect] has found: as a notice with CASCADE, or as error
+    /// 2BP01 with RESTRICT.
     void report(List<ObjectAddress> wanted, DropBehavior behavior, NoticeTo notices) {
         var reported = new ArrayList<Edge>();
         for (var edge : found.values()) {
@@ -84,13 +85,13 @@ final class DropPlan {
                 || targets.contains(new ObjectAddress(node.catalog(), node.object(), 0));
     }
 
-    /// Where NOTICEs go.
+    /// Receives notices.
     @FunctionalInterface
     interface NoticeTo {
         void tell(String message, @Nullable String detail);
     }
 
-    /// A part can't be dropped by itself.
+    /// Refuses to drop an internal part of another object by itself.
     private void checkIsWhole(ObjectAddress target) {
         var owner = owners.get(target);
         if (owner != null && !targets.contains(owner.on())) {
@@ -114,7 +115,7 @@ final class DropPlan {
             }
             return;
         }
-        // A mark against circles; the real place is behind its dependents.
+        // Marks the node against cycles. It is moved behind its dependents below.
         found.put(node, by);
         var edges = new ArrayList<Edge>();
         for (var edge : byObject.getOrDefault(node.object(), List.of())) {
@@ -136,7 +137,8 @@ final class DropPlan {
         found.put(node, last);
     }
 
-    /// What is a part of something else takes the whole with it.
+    /// Visits a dependent. If it is an internal part of another object, that whole object is
+    /// dropped.
     private void follow(Edge edge, ObjectAddress by) {
         var dependent = edge.dependent();
         var owner = owners.get(dependent);

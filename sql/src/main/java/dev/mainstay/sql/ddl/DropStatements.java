@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// DROP of whatever has a name.
+/// DROP of named objects: resolves them, checks ownership, and passes them to [ObjectRemoval].
 final class DropStatements {
 
     private final DdlStatement ddl;
@@ -42,7 +42,7 @@ final class DropStatements {
         new ObjectRemoval(ddl, mode).drop(nodes, statement.behavior());
     }
 
-    /// Null for what is missing, where that is fine.
+    /// Resolves an object. Returns null if it is missing and the statement says IF EXISTS.
     private @Nullable ObjectAddress find(DropStmt statement, ObjectWithArgs object) {
         return switch (statement.removeType()) {
             case TABLE, VIEW, MATVIEW, SEQUENCE, INDEX, FOREIGN_TABLE ->
@@ -225,7 +225,7 @@ final class DropStatements {
         return new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, namespace.oid(), 0);
     }
 
-    /// Kinds of which there can be none: all are missing.
+    /// Reports a missing object, also of a kind that cannot exist here.
     private @Nullable ObjectAddress missing(DropStmt statement, ObjectWithArgs object) {
         var type = statement.removeType();
         var kind = type.words().toLowerCase(Locale.ROOT);

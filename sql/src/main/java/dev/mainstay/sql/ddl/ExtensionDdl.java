@@ -9,7 +9,7 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.function.Extensions;
 import org.jspecify.annotations.Nullable;
 
-/// CREATE EXTENSION: its functions can be called from then on.
+/// CREATE EXTENSION, which makes an extension's built-in functions available.
 final class ExtensionDdl {
 
     private final DdlStatement ddl;

@@ -36,7 +36,8 @@ final class ForeignKeyDdl {
         this.naming = naming;
     }
 
-    /// @param columns that refer: those that the constraint names, or the one it stands behind
+    /// @param columns the referencing columns: those that the constraint names, or the column that
+    ///   it is written on
     Relation.Constraint add(RelationDraft table, Constraint constraint, List<String> columns) {
         var key = constraint.fk();
         if (key == null) {
@@ -119,7 +120,8 @@ final class ForeignKeyDdl {
                     "constraints on temporary tables may reference only temporary tables");
         }
         ddl.lock(parent, TableLockMode.SHARE_ROW_EXCLUSIVE);
-        // Whoever waits to delete from it has planned without this key, and must plan again.
+        // A DELETE that waits for the parent's lock was planned without this key, and must be
+        // planned again.
         ddl.put(parent);
         return parent;
     }
@@ -169,7 +171,7 @@ final class ForeignKeyDdl {
         return index;
     }
 
-    /// A unique index over just these columns, in any order.
+    /// Returns the oid of a unique index over exactly these columns, in any order.
     private static int matching(Relation parent, List<Column> columns) {
         var wanted = columns.stream().map(Column::number).toList();
         for (var index : parent.indexes()) {
@@ -224,8 +226,8 @@ final class ForeignKeyDdl {
     /// A foreign key, and the table that has it.
     record Owned(int child, Relation.Constraint constraint) {}
 
-    /// The keys that must be checked when these columns of the table have got other values. Locks
-    /// their other tables, which is cheap to give up only before rows are written.
+    /// Returns the foreign keys that must be validated when these columns get new values. Locks
+    /// their other tables now, because a restart is cheap only before rows are written.
     List<Owned> lockKeysOver(Relation table, List<Integer> changed) {
         var found = new ArrayList<Owned>();
         for (var constraint : table.constraints()) {
@@ -259,7 +261,8 @@ final class ForeignKeyDdl {
                 && !Collections.disjoint(key.columns(), columns);
     }
 
-    /// After a column of the table has got another type: 42804 if a key has no equality now.
+    /// Checks the foreign keys after a column's type has changed. Throws 42804 if a pair of columns
+    /// can no longer be compared.
     void checkTypes(Relation table) {
         for (var constraint : table.constraints()) {
             var key = constraint.foreign();

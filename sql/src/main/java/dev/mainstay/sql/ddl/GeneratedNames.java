@@ -9,16 +9,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Names for what users leave without one, as PostgreSQL makes them: `table_column_label`, numbered
-/// where that is taken.
+/// Generates names for unnamed objects as PostgreSQL does: `table_column_label`, with a number if
+/// that is taken.
 final class GeneratedNames {
 
     static final int NAME_MAX = 63;
 
-    /// Asked each time: a name that the statement has dropped is free again.
+    /// Its catalog is read for every name, since a name that the statement has dropped is free
+    /// again.
     private final DdlStatement ddl;
 
-    /// Names that the statement itself has given, in the same schema.
+    /// The names that the statement has already used in this schema.
     private final Set<String> given = new HashSet<>();
 
     GeneratedNames(DdlStatement ddl) {
@@ -29,9 +30,9 @@ final class GeneratedNames {
         given.add(name);
     }
 
-    /// For a sequence or an index.
+    /// Returns a free name for a sequence or an index.
     ///
-    /// @param isConstraint whether a constraint shall have the same name
+    /// @param isConstraint whether a constraint gets the same name
     String relation(
             String table,
             @Nullable String column,
@@ -94,7 +95,8 @@ final class GeneratedNames {
         return false;
     }
 
-    /// `first_second_label`, cut to what a name may have: the longer part loses first.
+    /// Returns `first_second_label`, truncated to the limit for names. The longer part is shortened
+    /// first.
     static String join(String first, @Nullable String second, String label) {
         int room = NAME_MAX - 1 - bytes(label);
         int left = bytes(first);
@@ -121,7 +123,7 @@ final class GeneratedNames {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /// The longest beginning with at most this many bytes.
+    /// Returns the longest prefix of at most this many bytes.
     static String cut(String text, int bytes) {
         int end = text.length();
         while (bytes(text.substring(0, end)) > bytes) {
@@ -130,7 +132,7 @@ final class GeneratedNames {
         return text.substring(0, end);
     }
 
-    /// The middle part of a name for something with several columns.
+    /// Joins column names into the middle part of a name.
     static String columns(List<String> columns) {
         var joined = new StringBuilder();
         for (var column : columns) {

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// GRANT and REVOKE of privileges, and the defaults for new objects.
+/// GRANT, REVOKE and ALTER DEFAULT PRIVILEGES.
 final class GrantDdl {
 
     private final DdlStatement ddl;
@@ -198,7 +198,7 @@ final class GrantDdl {
         if (letters.isEmpty() && !rights.hasAny(target)) {
             throw DdlPermissions.denied("permission denied for " + name);
         }
-        // Who asks for all gets what there is.
+        // With ALL, it is no cause for a warning that only some privileges can be granted.
         if (letters.isEmpty() || (letters.length() < wanted.length() && !isAll(statement))) {
             warn(statement.isGrant(), letters.isEmpty(), name);
         }

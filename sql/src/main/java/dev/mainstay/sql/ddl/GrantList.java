@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/// The grants on one object, one for each grantee and grantor. Each goes back to the owner, by a
-/// chain of grant options.
+/// The ACL of one object, with one grant for each pair of grantee and grantor. Every grant derives
+/// from the owner through a chain of grant options.
 ///
-/// @param ofTable for a column the grants on its table, whose options count for it
+/// @param ofTable for a column, the grants on its table, whose options count for the column too
 record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
 
     GrantList(List<Grant> grants, int owner) {
@@ -42,7 +42,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return of(changed);
     }
 
-    /// Takes the privileges of `less` away, and its options.
+    /// Revokes the privileges and grant options of `less`.
     GrantList without(Grant less) {
         return changed(grant ->
                 areOfSameRoles(grant, less)
@@ -69,7 +69,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return changed;
     }
 
-    /// Without what its grantor may no longer hand on.
+    /// Removes the privileges whose grantor no longer has the grant option.
     GrantList supported() {
         var options = options();
         return changed(grant ->
@@ -79,8 +79,8 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
                         ""));
     }
 
-    /// What goes back to nobody is the owner's to revoke: earlier builds kept a former owner as the
-    /// grantor.
+    /// Makes the owner the grantor of grants that derive from nobody. Earlier builds kept a former
+    /// owner as the grantor.
     GrantList adopted() {
         var options = options();
         return changed(grant ->
@@ -89,7 +89,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
                         : grant);
     }
 
-    /// Whether the grantor has some of these options only by way of the grantee.
+    /// Returns whether the grantor has some of these grant options only through the grantee.
     boolean isCircle(Grant more) {
         var others =
                 changed(grant ->
@@ -104,7 +104,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return options.getOrDefault(role, "");
     }
 
-    /// What each role may hand on.
+    /// Returns the grant options that each role holds.
     private Map<Integer, String> options() {
         var options = new HashMap<Integer, String>();
         for (var grant : ofTable) {
@@ -125,7 +125,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
         return options;
     }
 
-    /// The next owner has what this one had, and has granted what this one granted.
+    /// Transfers the ACL to a new owner, who replaces the old one as grantee and as grantor.
     GrantList handedTo(int next) {
         var handed =
                 adopted()

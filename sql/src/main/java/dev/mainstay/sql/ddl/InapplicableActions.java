@@ -5,8 +5,8 @@ import dev.mainstay.sql.ast.ReplicaIdentityKind;
 import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 
-/// Actions of ALTER TABLE about things that do not exist here: those that ask for what is so anyway
-/// do nothing, the rest is refused.
+/// The actions of ALTER TABLE about features that do not exist here. An action that asks for the
+/// current state does nothing; the others are refused.
 final class InapplicableActions {
 
     void apply(AlterTableCmd action) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An index while a statement makes or changes it.
+/// A mutable copy of an index, for the statement that creates or changes it.
 final class IndexDraft {
 
     final int oid;
@@ -49,7 +49,7 @@ final class IndexDraft {
         return as(oid);
     }
 
-    /// The same under another oid.
+    /// Builds the index under another oid.
     Index as(int other) {
         return new Index(
                 other,
@@ -74,7 +74,8 @@ final class IndexDraft {
         return draft.build();
     }
 
-    /// The index with the newest version in its outdated columns, under the same storage number.
+    /// Returns the index with the newest key version in its outdated columns, under the same
+    /// storage number.
     static Index updated(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(index);
         draft.isValid = true;
@@ -88,7 +89,7 @@ final class IndexDraft {
         return draft.build();
     }
 
-    /// The index under a new storage number, so that its entries must be made again.
+    /// Returns the index under a new storage number, so that its entries must be rebuilt.
     static Index renumbered(Index index, DdlStatement ddl) {
         var draft = new IndexDraft(updated(index, ddl));
         draft.storage = ddl.newOid();

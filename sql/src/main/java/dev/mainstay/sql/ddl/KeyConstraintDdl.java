@@ -11,7 +11,7 @@ import dev.mainstay.sql.kind.ConstraintKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// PRIMARY KEY and UNIQUE: a constraint and the index that keeps it.
+/// PRIMARY KEY and UNIQUE: a constraint and the index that enforces it.
 final class KeyConstraintDdl {
 
     private final DdlStatement ddl;
@@ -22,7 +22,8 @@ final class KeyConstraintDdl {
         this.naming = naming;
     }
 
-    /// @param columns of the key: those that the constraint names, or the one that it stands behind
+    /// @param columns the key's columns: those that the constraint names, or the column that it is
+    ///   written on
     record Wanted(Constraint constraint, List<String> columns) {
 
         boolean isPrimary() {
@@ -40,7 +41,7 @@ final class KeyConstraintDdl {
         }
     }
 
-    /// Adds all keys of a new table, the primary one first, those that say the same once.
+    /// Adds all keys of a new table, the primary key first. Equal keys are added once.
     void add(RelationDraft table, List<Wanted> wanted) {
         var kept = new ArrayList<Wanted>();
         for (var key : wanted) {
@@ -119,7 +120,7 @@ final class KeyConstraintDdl {
         }
     }
 
-    /// Adds a key to a table that exists; answers its index, to be filled.
+    /// Adds a key to an existing table. Returns its index, which the caller must fill.
     Index addLater(RelationDraft table, Constraint constraint) {
         var key = new Wanted(constraint, constraint.keys());
         if (key.isPrimary()) {

@@ -8,7 +8,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.ConstraintKind;
 
-/// ADD … USING INDEX: a unique index becomes a key.
+/// ADD CONSTRAINT … USING INDEX: turns a unique index into a key.
 final class KeyFromIndex {
 
     private final AlterTableState table;
@@ -38,7 +38,7 @@ final class KeyFromIndex {
         changed.name = name;
         changed.isPrimary = isPrimary;
         changed.isDeferrable = constraint.attributes().deferrable();
-        // Entries of a deferrable key have another form.
+        // The entries of a deferrable key are encoded differently.
         table.isRebuilt |= changed.isDeferrable;
         var key = changed.build();
         draft.add(key);

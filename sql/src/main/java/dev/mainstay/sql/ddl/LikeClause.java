@@ -129,7 +129,7 @@ final class LikeClause {
         return draft.build();
     }
 
-    /// Defaults' references, checks and indexes.
+    /// Copies the dependencies of defaults, the checks and the indexes.
     void addRest(RelationDraft table) {
         for (var reference : source.references()) {
             var column = columns.get(reference.dependent());

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// Keeps what old rows have in columns that came later while an enum's label changes: the
-/// descriptor has that as text.
+/// Keeps the missing values of columns valid while an enum label is renamed, since descriptors
+/// store them as text.
 final class MissingValues {
 
     private final DdlStatement ddl;
     private final List<Missing> values = new ArrayList<>();
 
-    /// @param stored as a row would have it, without labels
+    /// @param stored the value as a row stores it, which does not depend on labels
     private record Missing(int table, int column, byte[] stored) {}
 
     MissingValues(DdlStatement ddl, int type) {
@@ -35,8 +35,9 @@ final class MissingValues {
         }
     }
 
-    /// For a column that gets such a value: writes the enums within its type again, as they are. So
-    /// whoever renames a label at the same time meets this transaction, whichever commits first.
+    /// Writes the enums within a column's type again, unchanged, when the column gets a missing
+    /// value. A concurrent rename of a label then conflicts with this transaction, whichever
+    /// commits first.
     static void claimLabels(DdlStatement ddl, Column column) {
         var enums = new TreeMap<Integer, UserType>();
         for (var object : ddl.editor.objects()) {
@@ -53,7 +54,7 @@ final class MissingValues {
         return Objects.requireNonNull(ddl.view().type(column.type())).codec();
     }
 
-    /// Writes them with the labels that hold now.
+    /// Writes the missing values with the new labels.
     void finish() {
         for (var value : values) {
             var table = Objects.requireNonNull(ddl.view().relation(value.table));

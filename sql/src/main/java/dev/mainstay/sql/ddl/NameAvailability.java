@@ -4,7 +4,7 @@ import dev.mainstay.sql.error.SqlException;
 import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 
-/// Whether names of new relations, indexes and types are free.
+/// Checks that the names of new relations, indexes and types are free.
 final class NameAvailability {
 
     private final DdlStatement ddl;
@@ -13,8 +13,8 @@ final class NameAvailability {
         this.ddl = ddl;
     }
 
-    /// Whether a relation or an index of this name is there already: true for IF NOT EXISTS, else
-    /// an error.
+    /// Returns false if the name is free. If a relation or index has it, returns true with
+    /// `ifNotExists`, and otherwise throws 42P07.
     boolean exists(int namespace, String name, boolean isFine) {
         boolean isTaken =
                 ddl.view().relation(namespace, name) != null
@@ -30,7 +30,7 @@ final class NameAvailability {
         return true;
     }
 
-    /// 42710 if a type has the name that a new relation's rows would have.
+    /// Throws 42710 if a type has the name that a new relation's row type needs.
     void checkRowType(int namespace, String name) {
         var type = ddl.view().type(namespace, name);
         if ((type != null && !type.isArray())

@@ -20,13 +20,13 @@ import dev.mainstay.statemachine.mvcc.Key;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Keeps concurrent DDL from leaving an object without something that it needs. Every object that a
-/// statement stores or drops passes through here.
+/// Keeps concurrent DDL from dropping or renaming an object that another statement starts to depend
+/// on. Every object that a statement stores or drops passes through here.
 ///
 /// - Storing an object takes a shared lock on each object that it newly refers to.
 /// - Dropping or renaming an object takes the exclusive lock, and so waits for those statements.
-/// - After either lock, the statement begins again if the catalog that it has read is out of date
-///   in that respect: [CatalogChangedException].
+/// - After either lock, [CatalogChangedException] restarts the statement if its catalog is out of
+///   date in that respect.
 final class ObjectLocks {
     private final Transaction transaction;
     private final CatalogEditor editor;
@@ -36,7 +36,8 @@ final class ObjectLocks {
 
     private final Set<Key> exclusive = new HashSet<>();
 
-    /// The objects that others have referred to since the snapshot, as of the catalog `checkedAt`.
+    /// The objects that other transactions have referred to since the snapshot, as of catalog epoch
+    /// `checkedAt`.
     private final Set<Key> newlyReferenced = new HashSet<>();
 
     private long checkedAt = -1;
@@ -57,14 +58,13 @@ final class ObjectLocks {
         }
         if (mode == TableLockMode.SHARE_ROW_EXCLUSIVE
                 && editor.current(relation) instanceof Relation present) {
-            // A new foreign key leaves the referenced table as it is. Its new revision tells
-            // writers
-            // with an older snapshot, who do not know of the key.
+            // A new foreign key does not change the referenced table. A new revision of its
+            // descriptor stops writers with an older snapshot, which do not know of the key.
             editor.put(present);
         }
     }
 
-    /// Waits for all that change the object or begin to refer to it.
+    /// Locks an object against all statements that change it or start to refer to it.
     void lockExclusively(CatalogObject object) {
         if (exclusive.add(object.key())) {
             editor.lock(object, Strength.UPDATE);
@@ -88,7 +88,7 @@ final class ObjectLocks {
     void beforePut(CatalogObject object) {
         var before = editor.current(object);
         if (before instanceof Relation relation && !lockedRelations.contains(relation.oid())) {
-            // Writers rely on their table lock alone to keep the descriptor as they know it.
+            // Writers rely on their table lock alone to keep the descriptor unchanged.
             lock(relation, TableLockMode.ACCESS_EXCLUSIVE);
         } else if (before != null && mattersToDependents(before, object)) {
             lockExclusively(before);
@@ -101,7 +101,8 @@ final class ObjectLocks {
         needed.values().forEach(this::lockShared);
     }
 
-    /// Stored SQL has the names of what it refers to, and columns have the rules of their types.
+    /// Returns whether dependents are affected: stored SQL contains the object's name, and columns
+    /// follow the rules of their types.
     private static boolean mattersToDependents(CatalogObject before, CatalogObject after) {
         return switch (before) {
             case Namespace old -> !old.name().equals(((Namespace) after).name());
@@ -113,7 +114,7 @@ final class ObjectLocks {
         };
     }
 
-    /// Waits for all that have the object exclusively.
+    /// Locks an object against being dropped or renamed.
     void lockShared(CatalogObject needed) {
         if (needed instanceof Relation relation) {
             transaction.lockTable(
@@ -122,8 +123,8 @@ final class ObjectLocks {
         editor.lock(needed, Strength.KEY_SHARE);
     }
 
-    /// As in PostgreSQL, a new view or table waits for the tables of its query before it claims its
-    /// own name.
+    /// Locks the tables that a query reads. As in PostgreSQL, a new view or table does that before
+    /// it reserves its own name.
     void lockSources(Query query) {
         for (var reference : QueryReferences.of(query, editor.view())) {
             int oid = reference.object();

@@ -30,8 +30,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The stored objects that one catalog object needs: its schema and owner, the types, functions and
-/// tables that it names, and their schemas, since stored SQL names those too.
+/// Finds the stored objects that a catalog object needs: its schema and owner, the types, functions
+/// and tables that it names, and their schemas, which stored SQL names too.
 final class ObjectReferences {
     private final CatalogSnapshot catalog;
     private final Map<Key, CatalogObject> found = new LinkedHashMap<>();
@@ -42,25 +42,26 @@ final class ObjectReferences {
         this.catalog = catalog;
     }
 
-    /// By their keys. Objects that `catalog` lacks are left out.
+    /// Returns the needed objects by key. Those that `catalog` lacks are left out.
     static Map<Key, CatalogObject> of(CatalogObject object, CatalogSnapshot catalog) {
         return find(object, catalog).found;
     }
 
-    /// What the object needs and `catalog` lacks.
+    /// Returns the needed objects that `catalog` lacks.
     static Set<ObjectAddress> missing(CatalogObject object, CatalogSnapshot catalog) {
         return find(object, catalog).missing;
     }
 
-    /// What a change of an object relies on. An object that `before` needs already counts again if
-    /// another part or another text names it: a concurrent DROP or RENAME does not see that use.
+    /// Returns the objects that a change newly relies on. An object that `before` needs already
+    /// counts again if another part or text now names it, because a concurrent DROP or RENAME does
+    /// not see that use.
     static Map<Key, CatalogObject> added(
             CatalogObject before, CatalogObject after, CatalogSnapshot catalog) {
         var added = of(after, catalog);
         added.keySet().removeAll(of(before, catalog).keySet());
         var again = new ObjectReferences(catalog);
         var known = Set.copyOf(ObjectDependencies.of(before, catalog));
-        // A text names the labels of an enum too, which have no edges of their own.
+        // SQL also names the labels of an enum, which have no dependencies of their own.
         boolean hasNewText = !texts(before).containsAll(texts(after));
         for (var edge : ObjectDependencies.of(after, catalog)) {
             if (!known.contains(edge)
@@ -73,7 +74,8 @@ final class ObjectReferences {
         return added;
     }
 
-    /// The stored SQL that can be replaced in place. A new check or index has new edges instead.
+    /// Returns the stored SQL that can be replaced in place. A new check or index has new
+    /// dependencies instead.
     private static Set<String> texts(CatalogObject object) {
         var texts = new HashSet<String>();
         switch (object) {
@@ -113,7 +115,7 @@ final class ObjectReferences {
         return references;
     }
 
-    /// What `pg_depend` does not list.
+    /// Adds the references that `pg_depend` does not list.
     private void addOthers(CatalogObject object) {
         switch (object) {
             case Relation relation -> {
@@ -175,8 +177,8 @@ final class ObjectReferences {
         }
     }
 
-    /// The stored object that is, or has as a part, what an oid names. Null for what is built in
-    /// and cannot be dropped.
+    /// Returns the stored object that has this oid or contains the part with it. Returns null for a
+    /// built-in object, which cannot be dropped.
     private @Nullable CatalogObject container(int kind, int oid) {
         if (kind == BuiltInObjects.CLASS_NAMESPACE) {
             return catalog.namespace(oid);

@@ -25,15 +25,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Takes objects out of the catalog, with all that goes with them.
+/// Drops objects together with their parts and dependents. PostgreSQL's counterpart is
+/// `performMultipleDeletions`.
 final class ObjectRemoval {
 
     private final DdlStatement ddl;
 
-    /// Relations that stay and lose something.
+    /// The relations that remain but lose a part.
     private final Map<Integer, RelationDraft> changed = new HashMap<>();
 
-    /// Of the locks on the tables.
+    /// The mode in which tables are locked.
     private final int mode;
 
     ObjectRemoval(DdlStatement ddl) {
@@ -51,7 +52,7 @@ final class ObjectRemoval {
         }
         var plan = new DropPlan(ddl.view());
         var nodes = plan.of(targets);
-        // The locks come before a refusal, since their holders may yet drop what is in the way.
+        // Lock before refusing, since a lock's owner may yet drop what is in the way.
         var checkUnused = lock(targets, nodes);
         plan.report(targets, behavior, this::tell);
         checkUnused.run();
@@ -68,15 +69,15 @@ final class ObjectRemoval {
         }
         changed.values().forEach(this::finish);
         views.forEach(StoredSqlRewrite::finish);
-        // Rows that are written again have values of them until then.
+        // Types go last, because a table rewrite still reads their values.
         nodes.stream()
                 .filter(node -> node.catalog() == BuiltInObjects.CLASS_TYPE)
                 .forEach(this::drop);
         forgetNotes(nodes);
     }
 
-    /// The views over tables that lose a column by CASCADE. ALTER TABLE, whose target is the
-    /// column, rewords the views itself.
+    /// Prepares to rewrite the views over tables that lose a column by CASCADE. ALTER TABLE … DROP
+    /// COLUMN rewrites its views itself.
     private List<StoredSqlRewrite> viewsOfNarrowedTables(
             List<ObjectAddress> targets, List<ObjectAddress> nodes) {
         return nodes.stream()
@@ -93,7 +94,7 @@ final class ObjectRemoval {
     private void finish(RelationDraft draft) {
         var before = ddl.view().relation(draft.oid);
         if (before != null && before.rowIndex() != null && draft.primary() == null) {
-            // Rows lie under their primary key.
+            // Rows are stored under the primary key, so dropping it rewrites the table.
             new TableRebuild(ddl).run(before, draft, Map.of());
         } else {
             ddl.put(draft.build());
@@ -107,9 +108,9 @@ final class ObjectRemoval {
                         Notice.Severity.NOTICE, detail == null ? body : body.withDetail(detail)));
     }
 
-    /// Locks the tables, in one order for everybody.
+    /// Locks the affected tables in oid order.
     ///
-    /// @return the check that this transaction does not use the tables any more
+    /// @return the check that this transaction no longer uses them
     private Runnable lock(List<ObjectAddress> targets, List<ObjectAddress> nodes) {
         var tables = new TreeMap<Integer, Relation>();
         for (var node : nodes) {
@@ -127,7 +128,7 @@ final class ObjectRemoval {
             }
         }
         for (var relation : List.copyOf(tables.values())) {
-            // A foreign key binds the writers of the referenced table too.
+            // A foreign key also affects the writers of the referenced table.
             boolean isGone = gone.contains(ObjectDependencies.relation(relation.oid(), 0));
             for (var constraint : relation.constraints()) {
                 var parent =
@@ -160,7 +161,8 @@ final class ObjectRemoval {
         };
     }
 
-    /// What a table can lose while it is in use: checks and triggers that wait go with it.
+    /// Returns a table's constraints, triggers and defaults. They can be dropped while it is in
+    /// use, and their queued checks are then skipped.
     private static Stream<ObjectAddress> rules(Relation table) {
         var constraints =
                 table.constraints().stream()
@@ -352,7 +354,7 @@ final class ObjectRemoval {
         }
     }
 
-    /// Comments and grants go with their objects.
+    /// Drops the comments, grants and statistics of the dropped objects.
     private void forgetNotes(List<ObjectAddress> nodes) {
         var gone = Set.copyOf(nodes);
         for (var object : List.copyOf(ddl.view().objects())) {
@@ -360,7 +362,7 @@ final class ObjectRemoval {
                     switch (object) {
                         case Comment c -> new ObjectAddress(c.catalog(), c.object(), c.column());
                         case Grants g -> new ObjectAddress(g.catalog(), g.object(), g.column());
-                        // For all schemas its 0 names nothing that could go.
+                        // Defaults for all schemas have schema 0, which is never dropped.
                         case DefaultGrants d ->
                                 new ObjectAddress(BuiltInObjects.CLASS_NAMESPACE, d.namespace(), 0);
                         case TableStatistics s ->

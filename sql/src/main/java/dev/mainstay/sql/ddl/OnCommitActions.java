@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-/// ON COMMIT of temporary tables: the end of a transaction takes their rows, or them.
+/// ON COMMIT DELETE ROWS and ON COMMIT DROP of temporary tables.
 final class OnCommitActions {
 
     private static final int FEW = 1_000;
@@ -37,7 +37,7 @@ final class OnCommitActions {
         }
     }
 
-    /// The transaction is about to commit.
+    /// Runs the actions just before the commit.
     void run() {
         var dropped = new ArrayList<ObjectAddress>();
         var emptied = new ArrayList<Relation>();
@@ -74,8 +74,8 @@ final class OnCommitActions {
         }
     }
 
-    /// A new storage number is a change of the catalog, which all sessions notice: only many rows
-    /// are worth that.
+    /// Empties a table. Few rows are deleted one by one, because a new storage number is a catalog
+    /// change that all sessions notice.
     private void empty(Relation table) {
         if (!ddl.rewrite().clear(ddl.work(), table.storage(), FEW)) {
             new TableRebuild(ddl).empty(table, new RelationDraft(table));

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The btree operator classes: how an index orders a type.
+/// Looks up the btree operator classes, which define how an index orders a type.
 final class OperatorClasses {
 
     private static final int BTREE = 403;
@@ -41,7 +41,7 @@ final class OperatorClasses {
 
     private OperatorClasses() {}
 
-    /// The one that a type has by itself; 42704 if it has none, as json.
+    /// Returns a type's default class. Throws 42704 if it has none, like json.
     static int of(int oid, CatalogView catalog) {
         var type = base(oid, catalog);
         if (type != null) {
@@ -66,7 +66,7 @@ final class OperatorClasses {
         return type != null && type.kind() == TypeKind.DOMAIN ? base(type.base(), catalog) : type;
     }
 
-    /// Returns the class if it can order the type; 42804 otherwise.
+    /// Returns the class if it accepts the type, or throws 42804.
     static int checked(int operatorClass, int oid, CatalogView catalog) {
         var row = Objects.requireNonNull(ROWS.get(operatorClass));
         var type = Objects.requireNonNull(base(oid, catalog));
@@ -85,7 +85,7 @@ final class OperatorClasses {
                         .formatted(row.text("opcname"), TypeNames.format(type)));
     }
 
-    /// The type whose operators order this one.
+    /// Returns the type whose operators order this one.
     private static int ordered(PgType type) {
         if (type.isArray()) {
             return Oids.ANYARRAY;
@@ -110,7 +110,7 @@ final class OperatorClasses {
         };
     }
 
-    /// The one of this name.
+    /// Returns the class with this name, or throws 42704.
     static int named(List<String> name) {
         var found = NAMES.get(name.getLast());
         if (found == null) {

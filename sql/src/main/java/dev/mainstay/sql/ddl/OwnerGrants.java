@@ -16,8 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Grants follow their object: a new one has its owner's default privileges, and with another owner
-/// those of the former one pass on.
+/// Maintains an object's ACL when it is stored: a new object gets its owner's default privileges,
+/// and a new owner takes over the former owner's.
 final class OwnerGrants {
 
     private final DdlStatement ddl;
@@ -26,7 +26,7 @@ final class OwnerGrants {
         this.ddl = ddl;
     }
 
-    /// @param before what the object was until now, null for a new one
+    /// @param before the object's previous version, or null if it is new
     void follow(@Nullable CatalogObject before, CatalogObject object) {
         var target = target(object);
         if (target == null) {
@@ -66,7 +66,7 @@ final class OwnerGrants {
         };
     }
 
-    /// Answers the grants that there were.
+    /// Transfers an ACL to a new owner, and returns the previous grants.
     private List<Grant> handOver(
             RolePrivileges.Target former, int column, int owner, List<Grant> ofTable) {
         var none = new Grants(former.catalog(), former.object(), column, List.of());
@@ -101,7 +101,7 @@ final class OwnerGrants {
         ddl.put(new Grants(target.catalog(), target.object(), 0, sorted));
     }
 
-    /// What ALTER DEFAULT PRIVILEGES has said, if anything.
+    /// Returns what ALTER DEFAULT PRIVILEGES has stored, or null.
     @Nullable DefaultGrants defaults(int role, int schema, AclKind kind) {
         return (DefaultGrants) ddl.editor.current(new DefaultGrants(role, schema, kind, List.of()));
     }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Who owns what.
+/// ALTER … OWNER TO and REASSIGN OWNED, and the list of what depends on a role.
 final class OwnershipDdl {
 
     private final DdlStatement ddl;
@@ -31,7 +31,7 @@ final class OwnershipDdl {
         this.ddl = ddl;
     }
 
-    /// What a role owns and what it was granted, in words, the oldest first.
+    /// Describes what a role owns and what it was granted, oldest objects first.
     List<String> of(int role) {
         var owned = new TreeMap<Long, String>();
         var defaults = new ArrayList<String>();
@@ -66,7 +66,7 @@ final class OwnershipDdl {
         return defaults;
     }
 
-    /// An owner's own privileges are not told of.
+    /// Adds a line for an object. Ownership hides the owner's own privileges.
     private void add(Map<Long, String> owned, String how, ObjectAddress node) {
         var relation = ddl.view().relation(node.object());
         var shown =
@@ -161,7 +161,7 @@ final class OwnershipDdl {
                 type.references());
     }
 
-    /// The sequences that its columns own go along.
+    /// Changes the owner of a relation and of the sequences that its columns own.
     void change(Relation relation, int owner) {
         var draft = new RelationDraft(relation);
         draft.owner = owner;

@@ -18,10 +18,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The tables, columns, views, types and sequences that a view's query names.
+/// Collects the tables, columns, views, types, functions and sequences that a query names.
 final class QueryReferences {
 
-    /// The queries around the present one, the innermost first.
+    /// The current query and those that enclose it, innermost first.
     private final Deque<Query> levels = new ArrayDeque<>();
 
     private final Set<Reference> found = new LinkedHashSet<>();
@@ -69,7 +69,7 @@ final class QueryReferences {
         levels.pop();
     }
 
-    /// Whether a function may go: one of an extension, or a user's.
+    /// Returns whether a function can be dropped: it is user-defined or belongs to an extension.
     static boolean canBeDropped(int function) {
         return Extensions.of(function) != null || isUsers(function);
     }
@@ -84,7 +84,7 @@ final class QueryReferences {
                 part -> {
                     switch (part) {
                         case Expr.Var column -> column(column);
-                        // The text has the name of the field, which a rename must find.
+                        // The SQL contains the field's name, so a rename must find this query.
                         case Expr.Field field when isUsers(field.row().type()) ->
                                 add(BuiltInObjects.CLASS_TYPE, field.row().type(), 0);
                         case Expr.SubLink subLink -> visit(subLink.query());
@@ -122,7 +122,7 @@ final class QueryReferences {
         }
     }
 
-    /// A column of a function that returns the rows of a table or of a composite type.
+    /// Records a column of a function that returns rows of a table or composite type.
     private void resultColumn(RangeEntry.Function entry, int slot) {
         int at = slot;
         for (int i = 0; i < entry.calls().size() && at >= 0; i++) {
@@ -134,7 +134,7 @@ final class QueryReferences {
         }
     }
 
-    /// An expression of a query further out.
+    /// Visits an expression of an enclosing query.
     private void visitAt(int levelsUp, Expr expression) {
         var inner = new ArrayDeque<Query>();
         for (int i = 0; i < levelsUp; i++) {

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Builds those indexes of a table again whose entries may be wrong: indexes that call a user's
-/// function, which CREATE OR REPLACE FUNCTION can change, and those that [KeyVersions] finds. If no
-/// stored key changes with the version, only the descriptor is written, and readers do not wait.
+/// Rebuilds those indexes of a table whose entries may be wrong: indexes that call a user-defined
+/// function, which CREATE OR REPLACE FUNCTION can change, and those that [KeyVersions] finds. If a
+/// new key version changes no stored key, only the descriptor is written, and readers do not wait.
 final class Reindex {
 
     private final DdlStatement ddl;
@@ -22,7 +22,9 @@ final class Reindex {
         this.ddl = ddl;
     }
 
-    /// @param name of the only index to build; null for all
+    /// Returns the indexes that need a rebuild.
+    ///
+    /// @param name the only index to consider; null for all
     static List<Index> concerned(Relation table, @Nullable String name, CatalogView catalog) {
         return table.indexes().stream()
                 .filter(index -> name == null || index.name().equals(name))
@@ -45,7 +47,7 @@ final class Reindex {
         }
     }
 
-    /// Makes room in all indexes for the labels of an enum that have a fraction.
+    /// Upgrades the keys of all indexes over an enum, so that they can hold labels with a fraction.
     void updateKeysOf(int enumType) {
         for (var table : List.copyOf(ddl.view().relations())) {
             var indexes =

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A relation's descriptor while a statement makes or changes it.
+/// A mutable copy of a relation's descriptor, for the statement that creates or changes it.
 final class RelationDraft {
 
     final int oid;
@@ -39,7 +39,7 @@ final class RelationDraft {
     Map<String, String> options = new LinkedHashMap<>();
     private final long version;
 
-    /// A new one.
+    /// Starts a new relation.
     RelationDraft(int oid, int namespace, String name, RelationKind kind, int owner) {
         this.oid = oid;
         this.namespace = namespace;
@@ -113,7 +113,7 @@ final class RelationDraft {
         columns.set(column.number() - 1, by.apply(new ColumnDraft(column)).build());
     }
 
-    /// The primary key's index stands first.
+    /// Adds an index; the primary key's comes first.
     void add(Index index) {
         if (index.isPrimary()) {
             indexes.addFirst(index);
@@ -122,7 +122,7 @@ final class RelationDraft {
         }
     }
 
-    /// Replaces what the text of `dependent` refers to.
+    /// Replaces the references of the SQL text `dependent`.
     void refer(int dependent, List<Reference> now) {
         references.removeIf(reference -> reference.dependent() == dependent);
         references.addAll(now);

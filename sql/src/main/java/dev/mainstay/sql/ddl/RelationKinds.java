@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.ast.ObjectType;
 import dev.mainstay.sql.kind.RelationKind;
 
-/// Whether a relation is what a statement calls it.
+/// Checks that a relation is of the kind that a statement names.
 final class RelationKinds {
 
     private RelationKinds() {}

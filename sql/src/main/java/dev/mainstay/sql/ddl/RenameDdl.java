@@ -20,7 +20,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// ALTER … RENAME and SET SCHEMA. Texts that name the object are written again.
+/// ALTER … RENAME and SET SCHEMA. Stored SQL that names the object is rewritten.
 final class RenameDdl {
 
     private final DdlStatement ddl;
@@ -29,7 +29,7 @@ final class RenameDdl {
         this.ddl = ddl;
     }
 
-    /// The relation, or null if it is missing and that is fine.
+    /// Returns the relation, or null if it is missing and `missingOk` is set.
     private DdlStatement.@Nullable Found find(@Nullable RangeVar name, boolean missingOk) {
         if (name == null) {
             throw new IllegalStateException("no relation is named");
@@ -94,7 +94,7 @@ final class RenameDdl {
             return;
         }
         var type = statement.renameType();
-        // ALTER TABLE and ALTER INDEX rename whatever has a name among relations.
+        // ALTER TABLE and ALTER INDEX rename any kind of relation.
         if (type != ObjectType.TABLE && type != ObjectType.INDEX) {
             RelationKinds.check(found, type);
         }
@@ -121,7 +121,7 @@ final class RenameDdl {
         replace(draft.build());
     }
 
-    /// Stores it, and writes the texts that name it anew.
+    /// Stores a renamed relation, and rewrites the stored SQL that names it.
     private void replace(Relation relation) {
         var texts = new StoredSqlRewrite(ddl, relation.oid());
         ddl.put(relation);

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Roles, who is a member of which, and what their sessions begin with.
+/// CREATE, ALTER and DROP ROLE, role memberships, and the settings of roles.
 final class RoleDdl {
 
     private final DdlStatement ddl;
@@ -343,8 +343,8 @@ final class RoleDdl {
                 || setting.context() == Setting.Context.USER;
     }
 
-    /// Else a role could begin its sessions with what it may not SET. What was stored once can
-    /// always be taken back by a superuser.
+    /// Checks that the current role may SET the parameter, or it could bypass that check through
+    /// its session defaults. A superuser can always reset a stored value.
     private void checkSettable(String name, VariableSetStmt set) {
         boolean isSuperuser = ddl.permissions().isSuperuser();
         boolean isReset =
@@ -361,7 +361,7 @@ final class RoleDdl {
         set(database, role, set, String.valueOf(set.name()));
     }
 
-    /// @param key under which the value is stored
+    /// @param key the name under which the value is stored
     void set(int database, int role, VariableSetStmt set, String key) {
         var values = new LinkedHashMap<String, String>();
         RoleSettings known = null;

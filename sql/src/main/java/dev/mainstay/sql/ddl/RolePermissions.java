@@ -7,8 +7,8 @@ import dev.mainstay.sql.catalog.CatalogView.Role;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the session's user may change about roles: 42501 where it may not. With CREATEROLE it may
-/// do much, but nothing about superusers.
+/// Checks that the current role may change roles, and throws 42501 if not. CREATEROLE allows most
+/// changes, but none to superusers.
 final class RolePermissions {
 
     private final DdlStatement ddl;
@@ -52,7 +52,7 @@ final class RolePermissions {
         }
     }
 
-    /// Everybody may change the own password.
+    /// Checks ALTER ROLE. Every role may change its own password.
     void checkAlter(Role role, List<DefElem> options) {
         var names = options.stream().map(DefElem::defname).toList();
         checkSuperuser(
@@ -105,7 +105,7 @@ final class RolePermissions {
         }
     }
 
-    /// That others may be let into the role, or put out.
+    /// Checks that the current role may grant and revoke membership in a role.
     void checkMembers(int oid) {
         var role = get(oid);
         checkSuperuser(role.isSuperuser(), " to alter superusers");

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A function while a statement makes or changes it.
+/// A mutable copy of a routine, for the statement that creates or changes it.
 final class RoutineDraft {
 
     int oid;

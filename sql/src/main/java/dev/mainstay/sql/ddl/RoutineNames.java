@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the function that a statement names, with or without its arguments.
+/// Finds the routine that a statement names, with or without its argument types.
 final class RoutineNames {
 
     private final DdlStatement ddl;
@@ -25,7 +25,7 @@ final class RoutineNames {
         this.ddl = ddl;
     }
 
-    /// What DROP, ALTER and their like mean; 42883 if there is none, 42809 for the wrong kind.
+    /// Returns the routine. Throws 42883 if there is none, and 42809 if it is of the wrong kind.
     Routine get(ObjectType type, ObjectWithArgs object) {
         var arguments = object.args();
         var types = arguments == null ? null : types(arguments);
@@ -71,7 +71,8 @@ final class RoutineNames {
         return types;
     }
 
-    /// Those of the first schema of the path that has one.
+    /// Returns the matching routines on the search path. With argument types, the first schema with
+    /// a match wins.
     private List<Routine> find(List<String> names, @Nullable List<Integer> types) {
         var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
         var path = ddl.routinePath(schema);

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A function's defaults and its body of the SQL standard, understood while the old names hold, to
-/// be written with new ones.
+/// A routine's defaults and SQL-standard body, analyzed before a rename so that they can be written
+/// with the new names.
 final class RoutineTextRewrite {
 
     private final int oid;
@@ -32,7 +32,7 @@ final class RoutineTextRewrite {
         body = routine.isStandard() ? new StandardBody(ddl, routine).read() : List.of();
     }
 
-    /// Whether a function has texts that can become wrong.
+    /// Returns whether a routine has stored SQL that a rename can invalidate.
     static boolean concerns(Routine routine) {
         return routine.isStandard()
                 || routine.parameters().stream().anyMatch(p -> p.defaultText() != null);

@@ -7,7 +7,8 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.kind.TypeKind;
 import dev.mainstay.sql.type.PgType;
 
-/// Stored columns whose values are rows of another relation: they keep its columns from changing.
+/// Finds stored columns that contain values of a type. Such a column keeps the type's relation from
+/// changing its columns.
 final class RowTypeUsers {
 
     private final DdlStatement ddl;
@@ -18,7 +19,7 @@ final class RowTypeUsers {
         this.rowType = rowType;
     }
 
-    /// 0A000 if there is one.
+    /// Throws 0A000 if a stored column uses the relation's row type.
     void check(RelationDraft relation) {
         if (rowType == 0) {
             return;
@@ -35,7 +36,8 @@ final class RowTypeUsers {
         }
     }
 
-    /// Whether values of the type, which may be any, lie somewhere within the column's.
+    /// Returns whether the column contains values of the type at any depth. The type need not be a
+    /// row type.
     boolean isOne(Relation.Column column) {
         return !column.isDropped() && uses(column.type());
     }

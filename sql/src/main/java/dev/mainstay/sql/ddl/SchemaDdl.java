@@ -13,7 +13,7 @@ import dev.mainstay.statemachine.mvcc.CatalogPrefix;
 import java.util.ArrayList;
 import java.util.Comparator;
 
-/// CREATE SCHEMA, with the objects that it may bring along.
+/// CREATE SCHEMA, with the objects that it may define.
 final class SchemaDdl {
 
     private final DdlStatement ddl;
@@ -40,8 +40,8 @@ final class SchemaDdl {
         if (ddl.view().namespace(name) != null
                 || ddl.editor.isTaken(CatalogPrefix.SCHEMA, 0, name)) {
             var message = "schema \"" + name + "\" already exists";
-            // Rails dumps `ha` as if the application had made it, and creates it when it loads the
-            // dump.
+            // Rails dumps `ha` as if the application had created it, and creates it when it loads
+            // the dump.
             var known = ddl.view().namespace(name);
             boolean isPreinstalled =
                     known != null
@@ -59,7 +59,7 @@ final class SchemaDdl {
         if (statement.schemaElts().isEmpty()) {
             return;
         }
-        // What is made here lies in the new schema, and finds its names there first.
+        // The elements are created in the new schema, and look up names there first.
         var path = new ArrayList<>(ddl.view().searchPath());
         path.addFirst(namespace.oid());
         ddl.editor.setSearchPath(path, namespace.oid());
@@ -71,7 +71,8 @@ final class SchemaDdl {
         }
     }
 
-    /// They may be written before what they need.
+    /// Returns an element's rank in the order of creation, since it may be written before what it
+    /// needs.
     private static int order(Statement element) {
         return switch (element) {
             case TableStmt.CreateSeqStmt _ -> 0;

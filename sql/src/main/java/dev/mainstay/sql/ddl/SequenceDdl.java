@@ -55,7 +55,7 @@ final class SequenceDdl {
         return draft;
     }
 
-    /// The sequence of a serial or an identity column.
+    /// Builds the sequence of a serial or identity column.
     Relation create(
             RelationDraft table,
             String column,
@@ -115,7 +115,7 @@ final class SequenceDdl {
         return found.relation();
     }
 
-    /// With RESTART its values begin anew, as part of the transaction.
+    /// Applies the options. RESTART takes a new storage number, which makes it transactional.
     Relation alter(Relation relation, SequenceOptions options) {
         var draft = new RelationDraft(relation);
         draft.sequence = options.apply(relation.sequence(), 0);
@@ -125,7 +125,7 @@ final class SequenceDdl {
         return draft.build();
     }
 
-    /// Of an identity column, whose type it shares.
+    /// Gives the sequence of an identity column that column's new type.
     void setType(Relation.Column column, int table, int type) {
         var sequence = of(table, column.number());
         if (sequence != null) {
@@ -136,7 +136,7 @@ final class SequenceDdl {
         }
     }
 
-    /// Begins again with START, as for TRUNCATE … RESTART IDENTITY.
+    /// Restarts a sequence at its START value, for TRUNCATE … RESTART IDENTITY.
     void restart(Relation relation) {
         ddl.lock(relation, TableLockMode.SHARE_ROW_EXCLUSIVE);
         var restart = new DefElem(null, "restart", null, -1);
@@ -215,12 +215,12 @@ final class SequenceDdl {
         return draft.build();
     }
 
-    /// What a column's default says of its sequence.
+    /// Returns the reference from a column's default to its sequence.
     static Relation.Reference reference(int column, Relation sequence) {
         return new Relation.Reference(column, BuiltInObjects.CLASS_RELATION, sequence.oid(), 0);
     }
 
-    /// The sequence that a column owns.
+    /// Returns the sequence that a column owns, or null.
     @Nullable Relation of(int table, int column) {
         for (var relation : ddl.view().relations()) {
             var sequence = relation.sequence();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The options of CREATE and ALTER SEQUENCE, and of identity columns, over what a sequence has.
+/// Applies the options of CREATE SEQUENCE, ALTER SEQUENCE or an identity column to a sequence.
 final class SequenceOptions {
 
     private final DdlStatement ddl;
@@ -34,14 +34,14 @@ final class SequenceOptions {
         return options.get(name);
     }
 
-    /// Whether any of them changes which values come.
+    /// Returns whether an option affects the sequence's values.
     boolean changeValues() {
         return options.keySet().stream()
                 .anyMatch(name -> !name.equals("owned_by") && !name.equals("sequence_name"));
     }
 
-    /// @param known null for a new sequence
-    /// @param type of an identity column, or 0
+    /// @param known the existing sequence, or null for a new one
+    /// @param type the type of an identity column, or 0
     Sequence apply(@Nullable Sequence known, int type) {
         int valueType = type != 0 ? type : type(known);
         long increment = number("increment", known == null ? 1 : known.increment());
@@ -80,7 +80,7 @@ final class SequenceOptions {
                 first);
     }
 
-    /// The old limit, unless it was that of another type.
+    /// Returns the existing maximum, or null if it was only the limit of the previous type.
     private static @Nullable Long knownMax(@Nullable Sequence known, int type) {
         return known == null || (known.type() != type && known.max() == max(known.type()))
                 ? null
@@ -152,7 +152,7 @@ final class SequenceOptions {
         }
     }
 
-    /// `NO MAXVALUE` is an option without a value.
+    /// Returns MINVALUE or MAXVALUE. `NO MAXVALUE` is an option without a value.
     private long bound(String name, @Nullable Long known, long standard) {
         var option = options.get(name);
         if (option == null) {

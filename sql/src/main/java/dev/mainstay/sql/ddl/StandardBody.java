@@ -15,8 +15,9 @@ import dev.mainstay.sql.routine.RoutineExecutor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The body of a function as the SQL standard has it: its names are looked up when it is made. It
-/// is kept as text in which parameters are `$1` and on: `RETURN …`, or statements with semicolons.
+/// A function body of the SQL standard, whose names are resolved when the function is created. It
+/// is stored as text with parameters `$1`, `$2` and so on: either `RETURN …`, or statements with
+/// semicolons.
 final class StandardBody {
 
     private static final String RETURN = "RETURN ";
@@ -25,7 +26,7 @@ final class StandardBody {
     private final Routine routine;
     private final List<Reference> references = new ArrayList<>();
 
-    /// @param routine whose parameters it may name
+    /// @param routine supplies the parameters that the body may name
     StandardBody(DdlStatement ddl, Routine routine) {
         this.ddl = ddl;
         this.routine = routine;
@@ -64,7 +65,7 @@ final class StandardBody {
         return text.toString();
     }
 
-    /// The queries of a body that is kept.
+    /// Analyzes the queries of a stored body.
     List<Query> read() {
         var source =
                 isReturn(routine)

@@ -41,18 +41,18 @@ enum StorageParameters {
 
     private record Choice(String shown, String words) implements Values {}
 
-    /// The options of a table, view or materialized view of this `relkind`.
+    /// Returns the parameters that a table, view or materialized view accepts.
     static StorageParameters ofRelation(RelationKind kind) {
         return kind == RelationKind.VIEW ? VIEW : TABLE;
     }
 
-    /// The options of a new object.
+    /// Returns the checked options of a new object.
     Map<String, String> read(List<DefElem> given) {
         var options = given.stream().filter(option -> !isWithoutOids(option)).toList();
         return change(Map.of(), options, false);
     }
 
-    /// The options after `SET (…)` or `RESET (…)`.
+    /// Returns the options after `SET (…)` or `RESET (…)`.
     Map<String, String> change(Map<String, String> known, List<DefElem> given, boolean isReset) {
         var changed = new LinkedHashMap<>(known);
         var seen = new HashSet<String>();
@@ -137,7 +137,7 @@ enum StorageParameters {
         }
     }
 
-    /// What the option may be set to; null if this kind of object has no such option.
+    /// Returns the values that an option accepts, or null if this kind of object lacks the option.
     private @Nullable Values valuesOf(String name) {
         return switch (this) {
             case TABLE ->

@@ -19,8 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Keeps stored SQL right while names change: read with the old names before, written with the new
-/// ones after.
+/// Keeps stored SQL valid across a rename. The constructor analyzes it with the old names, and
+/// [#finish] writes it with the new ones.
 final class StoredSqlRewrite {
 
     private final DdlStatement ddl;
@@ -29,16 +29,16 @@ final class StoredSqlRewrite {
     private final List<DomainTextRewrite> domains = new ArrayList<>();
     private final List<RoutineTextRewrite> routines = new ArrayList<>();
 
-    /// One relation's texts, understood. Keys are what [Relation.Reference#dependent] has; the
-    /// parts of an index come in their order, its predicate last.
+    /// One relation's analyzed SQL, keyed by [Relation.Reference#dependent]. An index's expressions
+    /// come in their order, its predicate last.
     private record Texts(List<Query> definition, Map<Integer, List<Expr>> expressions) {}
 
-    /// @param renamed the relation whose name or columns change; 0 where anything may
+    /// @param renamed the relation whose name or columns change; 0 if any name may change
     StoredSqlRewrite(DdlStatement ddl, int renamed) {
         this(ddl, renamed, false);
     }
 
-    /// For a table that gets or loses columns: views may name all of them.
+    /// Prepares for a table that gains or loses columns, since views may list all its columns.
     static StoredSqlRewrite ofViews(DdlStatement ddl, int table) {
         return new StoredSqlRewrite(ddl, table, true);
     }
@@ -84,7 +84,8 @@ final class StoredSqlRewrite {
                         used.object() == oid && used.catalog() == BuiltInObjects.CLASS_RELATION);
     }
 
-    /// A cast to a table's row type spells out the table's name, and a value for each column.
+    /// Returns whether the references include a table's row type. A cast to it spells out the
+    /// table's name, and a value for each column.
     private boolean namesRowType(List<Relation.Reference> references, int table) {
         for (var reference : references) {
             var type =
@@ -156,7 +157,7 @@ final class StoredSqlRewrite {
         return analyzer().reread(text, relation, place, 0, -1);
     }
 
-    /// Writes them with the names that hold now.
+    /// Stores the SQL with the new names.
     void finish() {
         for (var words : domains) {
             var domain = ddl.view().userType(words.oid());
@@ -178,7 +179,7 @@ final class StoredSqlRewrite {
                 var draft = new RelationDraft(relation);
                 write(draft, known);
                 if (!isSame(draft.build(), relation)) {
-                    // The texts mean what they meant, so readers and writers may go on.
+                    // The SQL keeps its meaning, so readers and writers need not wait.
                     ddl.locks.lock(relation, TableLockMode.SHARE_UPDATE_EXCLUSIVE);
                     ddl.put(draft.build());
                 }

@@ -27,7 +27,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Turns expressions of DDL into the SQL that descriptors keep, checked and with full names.
+/// Analyzes the expressions of DDL, and deparses them into the qualified SQL that descriptors
+/// store.
 final class StoredSqlWriter {
 
     private final DdlStatement ddl;
@@ -39,10 +40,10 @@ final class StoredSqlWriter {
     private static final int TEXT_AND_VALUE = 2003;
     private static final int VALUE_AND_TEXT = 2004;
 
-    /// An expression as the catalog keeps it.
+    /// An expression, with the SQL that the catalog stores for it.
     record Stored(String text, Expr expression, CatalogView catalog) {
 
-        /// The columns of the relation that it uses, in their order.
+        /// Returns the attribute numbers that the expression uses, ascending.
         List<Integer> columns() {
             Set<Integer> found = new LinkedHashSet<>();
             ExprTree.contains(
@@ -76,8 +77,8 @@ final class StoredSqlWriter {
                                             != Volatility.IMMUTABLE);
         }
 
-        /// Whether it is `text || value` with a value whose text depends on no setting: the
-        /// operator itself cannot know that.
+        /// Returns whether this is `text || value` for a type whose text depends on no setting. The
+        /// operator's own volatility cannot tell that.
         private boolean isFixedText(Expr part) {
             return part instanceof Expr.OperatorCall call
                     && (call.function() == TEXT_AND_VALUE || call.function() == VALUE_AND_TEXT)
@@ -85,7 +86,8 @@ final class StoredSqlWriter {
                             .allMatch(argument -> isTextFixed(argument.type(), "out"));
         }
 
-        /// Whether it goes by way of a text that settings change, such as that of a date.
+        /// Returns whether this converts through a text that depends on settings, such as that of a
+        /// date.
         private boolean hasSettings(Expr part) {
             return part instanceof Expr.CoerceViaText via
                     && !(isTextFixed(via.argument().type(), "out")
@@ -122,7 +124,8 @@ final class StoredSqlWriter {
             };
         }
 
-        /// What else than built-in things it names, for the text called `dependent`.
+        /// Returns the objects, other than built-in ones, that the expression names, as references
+        /// of `dependent`.
         List<Reference> references(int dependent, int relation) {
             var found = new LinkedHashSet<Reference>();
             ExprTree.contains(
@@ -169,7 +172,7 @@ final class StoredSqlWriter {
         return new Stored(text, expression, ddl.view());
     }
 
-    /// A text that a descriptor keeps, over another relation's columns of the same names.
+    /// Analyzes stored SQL again, against a relation with columns of the same names.
     Stored again(String text, Relation relation, DdlExpressionKind place) {
         var expression = new Analyzer(ddl.analyzer()).reread(text, relation, place, 0, -1);
         return new Stored(text, expression, ddl.view());
@@ -185,7 +188,7 @@ final class StoredSqlWriter {
                 .analyzeExpression(written, relation, place, type, typmod);
     }
 
-    /// A column's default, or with `relation` what a generated column computes.
+    /// Analyzes a column's default or, with `relation`, its generation expression.
     Stored value(Expression written, ColumnDraft column, @Nullable Relation relation) {
         var place = relation == null ? DdlExpressionKind.DEFAULT : DdlExpressionKind.GENERATED;
         try {
@@ -209,7 +212,7 @@ final class StoredSqlWriter {
         return type == null ? "???" : TypeNames.format(type);
     }
 
-    /// A condition of a CHECK or of a partial index.
+    /// Analyzes the condition of a CHECK or of a partial index.
     Stored condition(Expression written, Relation relation, DdlExpressionKind place) {
         var expression = analyze(written, relation, place, 0, -1);
         if (expression.type() == Oids.UNKNOWN || isBoolean(expression.type())) {
@@ -232,17 +235,17 @@ final class StoredSqlWriter {
         return type != null && type.oid() == Oids.BOOL;
     }
 
-    /// The default of a function's parameter.
+    /// Analyzes the default of a function's parameter.
     Stored parameter(Expression written, int type) {
         return stored(analyze(written, null, DdlExpressionKind.DEFAULT, type, -1), null);
     }
 
-    /// What an index orders.
+    /// Analyzes an index expression.
     Stored key(Expression written, Relation relation) {
         return stored(analyze(written, relation, DdlExpressionKind.INDEX, 0, -1), relation);
     }
 
-    /// USING of ALTER COLUMN … TYPE.
+    /// Analyzes the USING clause of ALTER COLUMN … TYPE.
     Expr transform(Expression written, Relation relation) {
         return analyze(written, relation, DdlExpressionKind.TRANSFORM, 0, -1);
     }

@@ -4,8 +4,8 @@ import dev.mainstay.sql.catalog.Relation;
 import dev.mainstay.sql.query.Expr;
 import java.util.Map;
 
-/// Writes a table's rows anew under other storage numbers, because their form or their order
-/// changes. The old ones are given up.
+/// Rewrites a table under new storage numbers, because the encoding or the order of its rows
+/// changes, and deletes the old rows.
 final class TableRebuild {
 
     private final DdlStatement ddl;
@@ -14,7 +14,7 @@ final class TableRebuild {
         this.ddl = ddl;
     }
 
-    /// Stores the changed table too.
+    /// Stores the changed descriptor, and rewrites the rows.
     Relation run(Relation before, RelationDraft draft, Map<Integer, Expr> values) {
         var after = renumbered(draft);
         ddl.put(after);
@@ -23,7 +23,7 @@ final class TableRebuild {
         return after;
     }
 
-    /// An empty table in the place of the old one, as TRUNCATE makes it.
+    /// Replaces the table by an empty one, as TRUNCATE does.
     Relation empty(Relation before, RelationDraft draft) {
         var after = renumbered(draft);
         ddl.put(after);

@@ -3,7 +3,7 @@ package dev.mainstay.sql.ddl;
 import dev.mainstay.sql.catalog.BuiltInObjects;
 import dev.mainstay.sql.catalog.CatalogView.Namespace;
 
-/// The schema in which a session keeps what goes with it. Made when it is first needed.
+/// Creates a session's temporary schema on first use.
 final class TemporaryObjects {
 
     private static final String PREFIX = "pg_temp_";
@@ -20,8 +20,8 @@ final class TemporaryObjects {
             return known;
         }
         int oid = ddl.newOid();
-        // The name says whose it is; if somebody with this number has left one behind, it only says
-        // that it is temporary.
+        // The name carries the process id. If an earlier session with that id left its schema
+        // behind, it carries the oid.
         var name = PREFIX + ddl.context.env().session().backend().processId();
         if (ddl.view().namespace(name) != null) {
             name = PREFIX + Integer.toUnsignedString(oid);

@@ -8,12 +8,12 @@ import dev.mainstay.sql.error.SqlState;
 import dev.mainstay.sql.kind.TriggerEvent;
 import org.jspecify.annotations.Nullable;
 
-/// REFERENCING in CREATE TRIGGER.
+/// The REFERENCING clause of CREATE TRIGGER.
 final class TransitionTables {
 
     private TransitionTables() {}
 
-    /// That its names are such that the trigger can have them.
+    /// Checks that the trigger can have these transition tables.
     static void check(CreateTrigStmt statement) {
         for (var transition : statement.transitions()) {
             check(statement, transition);

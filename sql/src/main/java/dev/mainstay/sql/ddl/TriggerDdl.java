@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Triggers of a table: made, switched, renamed.
+/// Creates, renames, enables and disables triggers.
 final class TriggerDdl {
 
     private static final int OLD = 1;
@@ -144,7 +144,8 @@ final class TriggerDdl {
         }
     }
 
-    /// The number of a new trigger: that of the one that it replaces.
+    /// Returns the oid for a new trigger. With OR REPLACE, removes the old trigger and reuses its
+    /// oid.
     private int free(RelationDraft draft, CreateTrigStmt statement) {
         for (var trigger : draft.triggers) {
             if (trigger.name().equals(statement.trigname())) {
@@ -225,7 +226,7 @@ final class TriggerDdl {
         }
     }
 
-    /// They are computed after these triggers.
+    /// Refuses generated columns in the WHEN of a BEFORE trigger, since they are computed later.
     private static void checkGenerated(Expr.Var column, Relation table) {
         for (var each : table.columns()) {
             boolean isMeant = column.attribute() == 0 || column.attribute() == each.number();
@@ -244,7 +245,7 @@ final class TriggerDdl {
         }
     }
 
-    /// 42704 if there is none.
+    /// Returns the trigger, or throws 42704.
     static Trigger get(Relation table, String name) {
         for (var trigger : table.triggers()) {
             if (trigger.name().equals(name)) {
@@ -300,9 +301,9 @@ final class TriggerDdl {
                 trigger.isInstead());
     }
 
-    /// ENABLE and DISABLE.
+    /// Enables or disables triggers.
     ///
-    /// @param what as `ENABLE ALWAYS TRIGGER`
+    /// @param what the clause, such as `ENABLE ALWAYS TRIGGER`
     /// @param name null for all
     static void turn(RelationDraft table, String what, @Nullable String name) {
         var words = what.toUpperCase(Locale.ROOT);

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// TRUNCATE: each table begins anew under another storage number.
+/// TRUNCATE: gives each table a new, empty storage number.
 final class Truncate {
 
     private final DdlStatement ddl;

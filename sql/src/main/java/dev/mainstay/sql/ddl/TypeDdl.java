@@ -24,7 +24,7 @@ final class TypeDdl {
         this.ddl = ddl;
     }
 
-    /// 42710 if a type or a relation's row type has this name.
+    /// Throws 42710 if a type or a relation's row type has this name.
     void checkFree(int namespace, String name) {
         ddl.checkCreatable(namespace, name);
         var known = ddl.view().type(namespace, name);
@@ -34,7 +34,7 @@ final class TypeDdl {
         }
     }
 
-    /// The enum or domain of this name, or null.
+    /// Returns the enum or domain with this name, or null.
     @Nullable UserType get(List<String> name) {
         var last = name.getLast();
         if (name.size() > 1) {
@@ -166,7 +166,8 @@ final class TypeDdl {
         return -1;
     }
 
-    /// Null if the label is there and that is fine.
+    /// Returns the labels with the new one, or null if it exists and the statement says IF NOT
+    /// EXISTS.
     private @Nullable List<EnumValue> added(UserType type, AlterEnumStmt statement) {
         var labels = new ArrayList<>(type.labels());
         var name = statement.newVal();

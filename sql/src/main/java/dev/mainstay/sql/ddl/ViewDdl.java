@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Relations that come from a query: views, materialized views, CREATE TABLE AS.
+/// Creates relations from a query: views, materialized views and CREATE TABLE AS.
 final class ViewDdl {
 
     private final DdlStatement ddl;
@@ -107,7 +107,7 @@ final class ViewDdl {
         draft.refer(0, QueryReferences.of(query, ddl.view()));
     }
 
-    /// The result's columns, under the names that are given.
+    /// Returns the query's result columns, renamed by `names`.
     private List<ColumnDraft> columns(Query query, List<String> names, String what) {
         var columns = new ArrayList<ColumnDraft>();
         for (var target : query.targets) {
@@ -138,7 +138,7 @@ final class ViewDdl {
         return columns;
     }
 
-    /// What is a column of a table is compared as there.
+    /// Returns a result column's collation. A plain table column keeps its own.
     private int collation(Query query, Expr expression, int type) {
         if (expression instanceof Expr.Collate collate) {
             return Collations.find(List.of(collate.collation()), 0);
@@ -208,8 +208,8 @@ final class ViewDdl {
         return type == null ? "???" : TypeNames.format(type, typmod);
     }
 
-    /// CREATE TABLE AS, SELECT INTO and CREATE MATERIALIZED VIEW. Answers the number of rows, -1
-    /// where there are none to tell of.
+    /// Runs CREATE TABLE AS, SELECT INTO or CREATE MATERIALIZED VIEW. Returns the number of rows,
+    /// or -1 if the query was not run.
     long create(CreateTableAsStmt statement) {
         if (!(statement.query() instanceof PreparableStmt select)) {
             throw SqlException.unsupported("CREATE TABLE AS EXECUTE");

@@ -1,9 +1,32 @@
-/// Statements that change the catalog: each reads the descriptors as its transaction sees them,
-/// checks what PostgreSQL checks, and writes new ones. What must be done to rows is asked of
-/// [TableRewrite].
+/// The statements that change the catalog, like PostgreSQL's `commands`. Each reads the descriptors
+/// as its transaction sees them, checks what PostgreSQL checks, and stores new descriptors. Work on
+/// rows is left to [TableRewrite].
 ///
-/// A statement runs on its session's thread. It takes PostgreSQL's lock on each table it changes;
-/// if the table was changed while it waited, it begins again.
+/// A statement runs on its session's thread and takes PostgreSQL's lock on each table that it
+/// changes. If the table changed during the wait, the statement restarts. Start at [DdlExecutor]
+/// and [DdlDispatcher].
+///
+/// - Shared by all: [DdlContext], [DdlStatement], [DdlErrors], [DdlPermissions], [ObjectLocks],
+///   [ObjectReferences], [NameAvailability], [GeneratedNames], [RelationKinds],
+///   [StorageParameters].
+/// - Mutable descriptors: [RelationDraft], [ColumnDraft], [IndexDraft], [ConstraintDraft],
+///   [RoutineDraft].
+/// - Tables: [CreateTable], [ColumnDdl], [ColumnTypes], [LikeClause], [Truncate], [TableRebuild],
+///   [TemporaryObjects], [OnCommitActions].
+/// - ALTER TABLE: [AlterTable], [AlterTableState], [AlterTablePasses], [AddColumn],
+///   [AlterColumnType], [ColumnActions], [InapplicableActions], [RowTypeUsers].
+/// - Constraints and indexes: [KeyConstraintDdl], [KeyFromIndex], [CheckConstraintDdl],
+///   [ForeignKeyDdl], [CreateIndex], [AlterIndex], [Reindex], [OperatorClasses].
+/// - Routines and triggers: [CreateRoutine], [AlterRoutine], [RoutineNames], [RoutineOptions],
+///   [RoutineSignatures], [StandardBody], [TriggerDdl], [TransitionTables].
+/// - Other objects: [ViewDdl], [SequenceDdl], [SequenceOptions], [TypeDdl], [DomainDdl],
+///   [SchemaDdl], [ExtensionDdl], [CommentDdl], [DatabaseDdl], [AlterSystem].
+/// - Roles and privileges: [RoleDdl], [RolePermissions], [GrantDdl], [GrantList], [OwnerGrants],
+///   [OwnershipDdl].
+/// - DROP: [DropStatements], [DropOwned], [DropPlan], [ObjectRemoval].
+/// - Renames and stored SQL: [RenameDdl], [StoredSqlWriter], [StoredSqlRewrite],
+///   [DomainTextRewrite], [RoutineTextRewrite], [QueryReferences], [MissingValues],
+///   [CatalogRepair].
 @NullMarked
 package dev.mainstay.sql.ddl;
 

@@ -19,7 +19,7 @@
 /// The other files:
 ///
 /// - State: [PlanContext], [PlannerState], [NameScope], [PlanDraft].
-/// - Expressions: [Simplifier], [OrFactoring], [CanonicalExpressions], [ImplicitConversion],
+/// - Expressions: [Simplifier], [OrFactoring], [ImplicitConversion],
 ///   [VolatilityCheck], [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk],
 ///   [TableReferences].
 /// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],

@@ -5,7 +5,7 @@ import dev.mainstay.sql.type.PgArray;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Arrays of `aclitem`, whose values are texts.
+/// Builds arrays of `aclitem`, whose values are texts.
 final class AclItems {
 
     private AclItems() {}
@@ -14,7 +14,7 @@ final class AclItems {
         return texts == null ? null : SystemRowBuilder.array(Oids.ACLITEM, texts, text -> text);
     }
 
-    /// What every system relation has: all may read it.
+    /// Returns the ACL that is shown for every system relation: PUBLIC may read it.
     static PgArray system() {
         return SystemRowBuilder.array(
                 Oids.ACLITEM, List.of("postgres=arwdDxt/postgres", "=r/postgres"), text -> text);

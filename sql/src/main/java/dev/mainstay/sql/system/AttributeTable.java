@@ -24,7 +24,8 @@ final class AttributeTable {
         Oids.TID, Oids.XID, Oids.CID, Oids.XID, Oids.CID, Oids.OID
     };
 
-    /// Settings of a column that have a place of their own.
+    /// The column settings that have their own column in `pg_attribute`, and so are not in
+    /// `attoptions`.
     private static final Set<String> APART = Set.of("statistics", "storage", "compression");
 
     private AttributeTable() {}
@@ -99,7 +100,7 @@ final class AttributeTable {
         return new SystemRowBuilder(26).oid(relation).text(name).oid(type);
     }
 
-    /// The columns from attlen to attcompression.
+    /// Adds the columns from `attlen` to `attcompression`.
     private static void shape(
             SystemScan request,
             SystemRowBuilder cells,

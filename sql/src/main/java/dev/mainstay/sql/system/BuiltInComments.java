@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What PostgreSQL says of its own types, functions and operators.
+/// PostgreSQL's comments on its built-in types, functions and operators.
 public final class BuiltInComments {
 
     private static final Map<Integer, List<Comment>> BY_OBJECT = new HashMap<>();
@@ -32,7 +32,7 @@ public final class BuiltInComments {
         return BY_OBJECT.values().stream().flatMap(Collection::stream).toList();
     }
 
-    /// Those on all objects with this oid: of several catalogs, and on columns.
+    /// Returns the comments on all objects with this oid, in any catalog, and on their columns.
     static List<Comment> of(int object) {
         return BY_OBJECT.getOrDefault(object, List.of());
     }

@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A relation whose rows follow from the catalog alone, kept as long as that does not change and
-/// the [CacheBudget] has room.
+/// Caches the rows of a system relation that depends only on the catalog, while the catalog is
+/// unchanged and the [CacheBudget] has room.
 ///
-/// A few readers who know a key get their rows made for them: between two changes, that is less
-/// work.
+/// The first few scans that give a key bypass the cache, since computing only their rows is cheaper
+/// if the catalog changes again soon.
 final class CachedRelation implements SystemScan.Table {
 
     private static final int READERS_WITH_KEY = 8;
@@ -35,17 +35,17 @@ final class CachedRelation implements SystemScan.Table {
         this.source = source;
     }
 
-    /// Of one state of the catalog.
+    /// The cache entry for one catalog state.
     private static final class Kept {
         final AtomicInteger readers = new AtomicInteger();
 
-        /// Both volatile: written by any reader that has made the rows.
+        /// Any reader that has computed the rows writes this field and the next.
         volatile CacheBudget.@Nullable Slot<Rows> rows;
 
         volatile boolean isTooLarge;
     }
 
-    /// @param byKey by attribute and value, where somebody asked for it
+    /// @param byKey indexes by attribute and value, built on demand
     private record Rows(
             List<@Nullable Object[]> all,
             Map<Integer, Map<Object, List<@Nullable Object[]>>> byKey) {
@@ -114,7 +114,8 @@ final class CachedRelation implements SystemScan.Table {
         return best;
     }
 
-    /// Other types have equal values that are different objects, as numbers of two widths.
+    /// Returns whether a column can be indexed. In other types, equal values can be unequal
+    /// objects, such as integers of two widths.
     private boolean isKey(SystemScan request, int attribute) {
         var relation = request.catalog().relation(BuiltInObjects.PG_CATALOG, name);
         if (relation == null) {

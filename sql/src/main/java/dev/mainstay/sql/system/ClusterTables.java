@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Relations about replication: PostgreSQL's own names, and those of the schema `ha`.
+/// The relations about replication and the cluster: PostgreSQL's, and those of the schema `ha`.
 final class ClusterTables {
 
     private static final long EPOCH_MILLIS = 946_684_800_000L;
@@ -72,8 +72,9 @@ final class ClusterTables {
         return (System.currentTimeMillis() - EPOCH_MILLIS) * MILLI;
     }
 
-    /// One row a follower that answers. It was asked just now. A follower tells of entries only
-    /// once they are on its disk, so what is sent and written is known no sooner.
+    /// Produces `pg_stat_replication`: a row for each follower that responds now. A follower
+    /// reports entries only once they are on its disk, so the sent and written positions equal the
+    /// flushed one.
     private static void senders(SystemScan request) {
         if (isInRecovery(request)) {
             return;
@@ -121,8 +122,8 @@ final class ClusterTables {
         return micros == null ? null : new Interval(0, 0, micros);
     }
 
-    /// Every voter counts for the majority. Of those that are named besides, in the order of their
-    /// names and then of the members, the first that answer must have a commit too.
+    /// Returns a follower's `sync_state`. Every voter counts for the quorum. Of the named standbys,
+    /// the first reachable ones are `sync`, ordered by name priority and then as members.
     private static String syncState(Node node, StandbyNames names, List<Node> nodes) {
         int priority = names.priority(node.name());
         if (priority == 0 && !node.votes()) {
@@ -163,7 +164,7 @@ final class ClusterTables {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    /// Null for a name.
+    /// Parses a host as `inet`. Returns null for a host name.
     private static @Nullable Object address(String host) {
         try {
             var plain = host.replace("[", "").replace("]", "");
@@ -214,7 +215,7 @@ final class ClusterTables {
             var cells = new SystemRowBuilder(15);
             var fields = SlotFunctions.fields(request.env(), slot);
             for (int i = 0; i < fields.length; i++) {
-                // The view has the database's name behind its number.
+                // The view has the database's name after its oid.
                 cells.value(fields[i]).nulls(i == SlotFunctions.DATABASE_FIELD ? 1 : 0);
             }
             request.add(cells);
@@ -323,7 +324,8 @@ final class ClusterTables {
         }
     }
 
-    /// The names in `synchronous_standby_names`, of which some may be no members.
+    /// Produces `ha.sync_check`: the names in `synchronous_standby_names`, of which some may not be
+    /// members.
     private static void syncCheck(SystemScan request) {
         var named = request.env().setting("synchronous_standby_names");
         var names = StandbyNames.parse(named == null ? "" : named).names();

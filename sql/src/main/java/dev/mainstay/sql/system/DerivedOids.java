@@ -1,7 +1,7 @@
 package dev.mainstay.sql.system;
 
-/// Oids of things that PostgreSQL lists as objects and that are parts of a relation here: a
-/// column's default, a view's rule. They never meet those that are given out one by one.
+/// Derives oids for what PostgreSQL lists as objects but is part of a relation here: a column's
+/// default and a view's rule. They never collide with allocated oids.
 final class DerivedOids {
 
     private static final int COLUMNS_MAX = 1_600;

@@ -10,12 +10,12 @@ import dev.mainstay.sql.type.PgArray;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What extensions there are, and the functions that are there with them.
+/// The relations about extensions, and `pg_proc` with the functions of installed extensions.
 final class ExtensionTables {
 
     private ExtensionTables() {}
 
-    /// The objects that belong to the extension `mainstay`.
+    /// Adds the `pg_depend` rows of the objects that belong to the extension `mainstay`.
     static void dependencies(SystemScan request) {
         dependency(request, BuiltInObjects.CLASS_NAMESPACE, BuiltInObjects.HA);
         for (var relation : request.catalog().relations()) {
@@ -23,7 +23,6 @@ final class ExtensionTables {
                 dependency(request, BuiltInObjects.CLASS_RELATION, relation.oid());
             }
         }
-        // The class of this name below is the table of them.
         for (var function : BuiltInProcedures.all()) {
             if (function.namespace() == BuiltInObjects.HA) {
                 dependency(request, BuiltInObjects.CLASS_PROCEDURE, function.oid());
@@ -45,7 +44,8 @@ final class ExtensionTables {
         }
     }
 
-    /// The privileges that objects had from the start, so that dumps need not grant them.
+    /// Produces `pg_init_privs`: the initial privileges of built-in objects, which dumps need not
+    /// grant.
     static void firstPrivileges(SystemScan request) {
         for (var object : BuiltInObjects.privileges()) {
             var texts = Privileges.texts(object, request.catalog());
@@ -120,7 +120,7 @@ final class ExtensionTables {
         }
     }
 
-    /// `pg_proc`: what is built in, and what installed extensions bring.
+    /// `pg_proc`: the built-in functions, those of installed extensions, and the user-defined ones.
     static final class Procedures implements SystemScan.Table {
 
         private static final Map<String, Object> OWNER = Map.of("proowner", SeedRows.OWNER);

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Which change of leader took how many of the commits in `ha.lost_commits`. One thread.
+/// Counts the commits in `ha.lost_commits` that each change of leader lost. Belongs to one thread.
 ///
-/// Only the old leader knows what it had acknowledged. So that nothing is listed means that nothing
-/// was lost only if that one can tell, and if what it told would still be kept.
+/// Only the old leader knows what it had acknowledged. An empty list therefore proves that nothing
+/// was lost only if that member is reachable, still has its disk, and would still keep the records.
 final class FailoverLosses {
 
     private final List<Event> events;
@@ -19,7 +19,7 @@ final class FailoverLosses {
     private final Supplier<List<Node>> asked;
     private final long nowMicros;
 
-    /// Null until they are needed: one that is silent takes a second.
+    /// Fetched on demand, because an unreachable member delays the call by a second.
     private @Nullable List<Node> nodes;
 
     /// @param events oldest first
@@ -31,7 +31,8 @@ final class FailoverLosses {
         this.nowMicros = nowMicros;
     }
 
-    /// Of the terms from the leader before it up to this one; null if that is not known.
+    /// Returns the commits lost in the terms from the previous leader up to this election, or null
+    /// if that is unknown.
     @Nullable Long before(Event elected) {
         var previous = previous(elected);
         if (previous == null) {
@@ -57,7 +58,7 @@ final class FailoverLosses {
 
     private boolean wouldBeListed(Event previous, Event elected) {
         var name = previous.member();
-        // One that was replaced has its name again, but not its disk.
+        // A replaced member has the same name, but not the same disk.
         boolean hasLeft =
                 events.stream()
                         .filter(event -> event.kind() == Kind.LEFT && event.member().equals(name))

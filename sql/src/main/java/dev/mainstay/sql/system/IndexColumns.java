@@ -5,8 +5,8 @@ import dev.mainstay.sql.catalog.Relation.Index;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The names of an index's columns: those of the table's, of a function's call the function's, of
-/// other expressions `expr`; numbered where one is taken.
+/// Names an index's columns: after the table's column, after the called function, or `expr` for
+/// other expressions. A repeated name gets a number.
 public final class IndexColumns {
 
     private IndexColumns() {}
@@ -28,7 +28,7 @@ public final class IndexColumns {
         return names;
     }
 
-    /// @param expression SQL, as `lower(email)`
+    /// @param expression SQL, such as `lower(email)`
     private static String ofExpression(String expression) {
         int end = 0;
         int start = 0;

@@ -129,7 +129,7 @@ final class IndexTables {
         request.add(cells.text(constraint.expression()));
     }
 
-    /// The equality of each pair of columns.
+    /// Returns the equality operator for each column of a foreign key.
     private static List<Integer> operators(
             SystemScan request, Relation relation, Constraint constraint) {
         var operators = new ArrayList<Integer>();

@@ -20,11 +20,11 @@ import dev.mainstay.sql.kind.TypeKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What depends on what, as `pg_depend` lists it, computed from the descriptors. DROP goes by it
-/// too.
+/// Computes the dependencies between objects from their descriptors. `pg_depend` shows them, and
+/// DROP follows them.
 public final class ObjectDependencies {
 
-    /// The catalogs of defaults and of views' rules.
+    /// The oids of `pg_attrdef` and, below, `pg_rewrite`.
     public static final int CLASS_DEFAULT = 2604;
 
     public static final int CLASS_RULE = 2618;
@@ -38,14 +38,14 @@ public final class ObjectDependencies {
         this.catalog = catalog;
     }
 
-    /// All of them but those of built-in objects, which nobody can drop.
+    /// Returns all dependencies, except those of built-in objects, which cannot be dropped.
     public static List<Edge> of(CatalogView catalog) {
         var found = new ObjectDependencies(catalog);
         catalog.objects().forEach(found::addObject);
         return found.edges;
     }
 
-    /// Those that begin at one object or its parts.
+    /// Returns the dependencies of one object and its parts.
     public static List<Edge> of(CatalogObject object, CatalogView catalog) {
         var found = new ObjectDependencies(catalog);
         found.addObject(object);
@@ -90,7 +90,7 @@ public final class ObjectDependencies {
         if (used == null || !isUsers(type)) {
             return;
         }
-        // An array depends on its element; users know only that one.
+        // A use of an array type depends on the element type, which is the one that users know.
         add(dependent, type(used.isArray() ? used.element() : type), DependencyType.NORMAL);
     }
 
@@ -192,13 +192,13 @@ public final class ObjectDependencies {
         }
     }
 
-    /// The default of a column as an object of its own.
+    /// Returns the address of a column's default.
     public static ObjectAddress columnDefault(Relation relation, int column) {
         int oid = DerivedOids.columnDefault(relation.oid(), column);
         return new ObjectAddress(CLASS_DEFAULT, oid, 0);
     }
 
-    /// What makes a view one.
+    /// Returns the address of a view's `_RETURN` rule.
     public static ObjectAddress rule(Relation view) {
         return new ObjectAddress(CLASS_RULE, DerivedOids.rule(view.oid()), 0);
     }
@@ -257,7 +257,7 @@ public final class ObjectDependencies {
                                         ? relation(dependent, 0)
                                         : new ObjectAddress(
                                                 rule(relation, dependent), dependent, 0);
-        // A generated column goes with what it is made of, and says so.
+        // An index or check is dropped automatically with a column of its own table.
         boolean isOwnColumn =
                 reference.object() == relation.oid()
                         && dependent > relation.columns().size()
@@ -268,7 +268,7 @@ public final class ObjectDependencies {
                 isOwnColumn ? DependencyType.AUTO : DependencyType.NORMAL);
     }
 
-    /// What a number that is no index's belongs to.
+    /// Returns the catalog of a dependent that is a trigger or a constraint.
     private static int rule(Relation relation, int oid) {
         return relation.triggers().stream().anyMatch(trigger -> trigger.oid() == oid)
                 ? BuiltInObjects.CLASS_TRIGGER

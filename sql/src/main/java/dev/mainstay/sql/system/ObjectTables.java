@@ -8,7 +8,7 @@ import dev.mainstay.sql.catalog.Privileges;
 import dev.mainstay.sql.catalog.RoleMembership;
 import dev.mainstay.sql.catalog.RoleSettings;
 
-/// Schemas, roles, the database, comments, settings.
+/// The relations about schemas, roles, the database, comments and role settings.
 final class ObjectTables {
 
     private static final int UTF8 = 6;

@@ -15,8 +15,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_class` and the catalogs of what belongs to a relation but its columns, indexes and
-/// constraints.
+/// `pg_class`, `pg_sequence`, `pg_rewrite` and `pg_attrdef`.
 final class RelationTables {
 
     private static final int HEAP = 2;
@@ -166,14 +165,16 @@ final class RelationTables {
                         .count();
     }
 
-    /// PostgreSQL keeps foreign keys by triggers, on both tables.
+    /// Returns whether a foreign key involves the table. PostgreSQL enforces those by triggers on
+    /// both tables.
     private static boolean hasForeignKeys(Relation relation, Collection<Relation> referencing) {
         return !referencing.isEmpty()
                 || relation.constraints().stream()
                         .anyMatch(c -> c.kind() == ConstraintKind.FOREIGN_KEY);
     }
 
-    /// Earlier releases stored the options with the prefix `toast.`, which pg_dump cannot write.
+    /// Formats options as `name=value`. Skips those with the prefix `toast.`, which earlier
+    /// releases stored and pg_dump cannot write.
     static List<String> options(Map<String, String> options) {
         return options.entrySet().stream()
                 .filter(e -> !e.getKey().startsWith("toast."))
@@ -242,7 +243,7 @@ final class RelationTables {
                 });
     }
 
-    /// The relations that a reading asks for by the oid in column `attribute`.
+    /// Visits the relation whose oid the scan pins in column `attribute`, or all relations.
     static void each(
             SystemScan request, int attribute, BiConsumer<Relation, @Nullable String> action) {
         var pinned = request.oid(attribute);

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The rows of `pg_proc` for functions that users made.
+/// The rows of `pg_proc` for user-defined routines.
 final class RoutineRows {
 
     private static final int SQL = 14;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a catalog that only lists what is built in, read once from its seed. Columns that
-/// the seed lacks have one value for all rows.
+/// The rows of a catalog that lists only built-in objects, read once from its seed. A column that
+/// the seed lacks has the same value in all rows.
 final class SeedRows implements SystemScan.Table {
 
     private static final int FIRST_PIN = 1;
@@ -29,14 +29,14 @@ final class SeedRows implements SystemScan.Table {
     private final Map<Object, List<@Nullable Object[]>> byFirst = new HashMap<>();
     private final Map<Object, List<@Nullable Object[]>> bySecond = new HashMap<>();
 
-    /// @param seed its resource
+    /// @param seed the name of the seed's resource
     SeedRows(String table, String seed, Map<String, Object> constants) {
         this.table = table;
         this.seed = seed;
         this.constants = constants;
     }
 
-    /// The constant of owner columns.
+    /// The value of all owner columns.
     static final Long OWNER = (long) BuiltInObjects.SUPERUSER;
 
     @Override
@@ -105,7 +105,7 @@ final class SeedRows implements SystemScan.Table {
         };
     }
 
-    /// By number, or by a name that only one function has.
+    /// Resolves a `regproc` from an oid, or from a name that only one function has.
     static Long procedure(String text) {
         if (text.equals("-")) {
             return 0L;

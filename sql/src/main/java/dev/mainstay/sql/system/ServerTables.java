@@ -16,7 +16,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Relations about the session and the node: settings, time zones, and what [ServerRows] tells.
+/// The relations about the session and the node: settings, time zones, and those that [ServerRows]
+/// supplies.
 final class ServerTables {
 
     private static final Map<String, Seed.Row> SETTINGS = settingRows();
@@ -86,7 +87,7 @@ final class ServerTables {
                 .flag(span.isDst());
     }
 
-    /// The rows that the node or the session gives of this relation.
+    /// Returns a relation whose rows the node or the session supplies.
     static SystemScan.Table served(String relation) {
         return request -> {
             var server = request.env().session().serverRows();
@@ -113,7 +114,7 @@ final class ServerTables {
         };
     }
 
-    /// Whether the numbers of a row are counters. Monitors drop a whole row if one of them is null,
+    /// Returns whether a relation's numbers are counters. Monitors drop a whole row if one is NULL,
     /// so the counters of things that do not exist here, such as shared buffers, are 0.
     private static boolean hasCounters(String relation, boolean isOfStatement) {
         return switch (relation) {

@@ -12,8 +12,8 @@ import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of `pg_catalog`'s relations. A relation that is not listed here is empty, because
-/// nothing that it could tell of exists.
+/// Maps each computed relation of `pg_catalog` and `ha` to the code that produces its rows. A
+/// relation that is not listed here is empty, because its kind of object does not exist.
 public final class SystemCatalog implements SystemTables {
 
     private static final Map<String, SystemScan.Table> TABLES = tables();

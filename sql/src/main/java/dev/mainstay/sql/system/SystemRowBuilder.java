@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Fills a row from left to right, each value as its column's type wants it.
+/// Fills a row from left to right, converting each value to its column's type.
 final class SystemRowBuilder {
 
     private static final int[] FROM_ZERO = {0};
@@ -27,17 +27,17 @@ final class SystemRowBuilder {
         return this;
     }
 
-    /// For oid, the reg* types and xid.
+    /// Adds an `oid`, a `reg*` value or an `xid`.
     SystemRowBuilder oid(int value) {
         return add(Integer.toUnsignedLong(value));
     }
 
-    /// For text, name and the like.
+    /// Adds a `text` or `name`.
     SystemRowBuilder text(@Nullable String value) {
         return add(value);
     }
 
-    /// For "char"; 0 is the empty one.
+    /// Adds a `"char"`; 0 is the empty one.
     SystemRowBuilder letter(char value) {
         return add(value == 0 ? "" : String.valueOf(value));
     }
@@ -71,7 +71,7 @@ final class SystemRowBuilder {
         return this;
     }
 
-    /// Null where there is none.
+    /// Adds an `int2[]`, or NULL if there are no values.
     SystemRowBuilder int2Array(Collection<Integer> values) {
         return values.isEmpty() ? nulls(1) : add(array(Oids.INT2, values, Integer::shortValue));
     }
@@ -84,7 +84,7 @@ final class SystemRowBuilder {
         return values.isEmpty() ? nulls(1) : add(array(Oids.TEXT, values, value -> value));
     }
 
-    /// For anyarray: values of `type`, given as the catalog stores them. Null if there are none.
+    /// Adds an `anyarray` of `type`, parsed from the catalog's texts, or NULL if there are none.
     SystemRowBuilder anyArray(@Nullable PgType type, Collection<String> texts) {
         if (type == null || texts.isEmpty()) {
             return nulls(1);
@@ -107,7 +107,7 @@ final class SystemRowBuilder {
         return PgArray.of(Types.get(element), values(values, convert));
     }
 
-    /// Vectors count from 0.
+    /// Builds a vector, whose subscripts start at 0.
     private static <T> PgArray vector(
             int element, Collection<T> values, Function<T, Object> convert) {
         PgType type = Types.get(element);

@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One reading of a system relation: what is looked for, and where rows go.
+/// One scan of a system relation: the pinned column values, and the consumer of the rows.
 ///
 /// @param pins see [dev.mainstay.sql.service.SystemTables]
 record SystemScan(Map<Integer, @Nullable Object> pins, Env env, Consumer<@Nullable Object[]> rows) {
 
-    /// Makes the rows of one relation.
+    /// Produces the rows of one relation.
     @FunctionalInterface
     interface Table {
         void read(SystemScan request);
@@ -25,7 +25,7 @@ record SystemScan(Map<Integer, @Nullable Object> pins, Env env, Consumer<@Nullab
         rows.accept(cells.end());
     }
 
-    /// Whether a row with this oid in this column is asked for.
+    /// Returns whether the scan wants rows with this oid in this column.
     boolean wants(int attribute, int oid) {
         return !pins.containsKey(attribute)
                 || (pins.get(attribute) instanceof Long pin && pin.intValue() == oid);
@@ -35,7 +35,7 @@ record SystemScan(Map<Integer, @Nullable Object> pins, Env env, Consumer<@Nullab
         return !pins.containsKey(attribute) || text.equals(pins.get(attribute));
     }
 
-    /// The only oid that is asked for in this column, or null.
+    /// Returns the oid that the scan pins in this column, or null.
     @Nullable Integer oid(int attribute) {
         return pins.get(attribute) instanceof Long pin ? pin.intValue() : null;
     }

@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/// The rows of `pg_trigger`. Foreign keys are kept without triggers.
+/// The rows of `pg_trigger`. Foreign keys are enforced without triggers, and have no rows.
 final class TriggerRows {
 
     private static final int ROW = 1;
@@ -52,7 +52,7 @@ final class TriggerRows {
                         .text(trigger.newTable()));
     }
 
-    /// PostgreSQL's bits.
+    /// Returns the bits of `tgtype`.
     private static int type(Trigger trigger) {
         int type = (trigger.isForEachRow() ? ROW : 0) | (trigger.isBefore() ? BEFORE : 0);
         type |= trigger.isInstead() ? INSTEAD : 0;
@@ -68,7 +68,7 @@ final class TriggerRows {
         return type;
     }
 
-    /// Each with a zero behind it.
+    /// Returns `tgargs`: each argument followed by a zero byte.
     private static Bytes arguments(Trigger trigger) {
         var bytes = new ByteArrayOutputStream();
         for (var argument : trigger.arguments()) {

@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What PostgreSQL says about how a type's values lie in a row. Nothing here depends on it; clients
-/// read it.
+/// A type's storage properties as PostgreSQL's `pg_type` reports them. Clients read them; the
+/// stored format here does not use them.
 public record TypeStorage(int length, boolean isByValue, char align, char storage, int collation) {
 
     private static final TypeStorage ENUM = new TypeStorage(4, true, 'i', 'p', 0);
@@ -32,7 +32,7 @@ public record TypeStorage(int length, boolean isByValue, char align, char storag
         }
     }
 
-    /// What `pg_type` says of a built-in type.
+    /// Returns the `pg_type` seed row of a built-in type.
     static Seed.@Nullable Row seed(int type) {
         return SEEDS.get(type);
     }

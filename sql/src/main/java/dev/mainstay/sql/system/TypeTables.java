@@ -10,8 +10,8 @@ import dev.mainstay.sql.type.Types;
 import java.util.Map;
 import java.util.Objects;
 
-/// `pg_type` and `pg_enum`: built-in types from their seed, then those that users made and the row
-/// types of their tables.
+/// `pg_type` and `pg_enum`: the built-in types from their seed, then user-defined types and the row
+/// types of tables.
 final class TypeTables {
 
     private static final SeedRows BUILT_IN =
@@ -105,7 +105,7 @@ final class TypeTables {
         return relation == null ? BuiltInObjects.SUPERUSER : relation.owner();
     }
 
-    /// From typinput to typmodout.
+    /// Adds the columns from `typinput` to `typmodout`.
     private static void functions(SystemRowBuilder cells, CatalogView catalog, PgType type) {
         if (type.kind() == TypeKind.DOMAIN) {
             var base = type;

@@ -1,8 +1,9 @@
-/// `pg_catalog`, computed: the rows of PostgreSQL's system relations from the catalog's snapshot
-/// and from the seeds, and the definitions of its system views. Nothing here is stored; any thread.
+/// Computes the rows of the system relations in `pg_catalog` and `ha` from the catalog snapshot,
+/// the seeds and the cluster's state. Nothing here is stored, and all of it is thread-safe. Start
+/// at [SystemCatalog].
 ///
-/// Where PostgreSQL lists what only its own storage has (toast tables, indexes of system tables,
-/// internal triggers), there are no rows.
+/// Objects that exist only in PostgreSQL's own storage (TOAST tables, indexes of system tables,
+/// internal triggers) have no rows.
 @NullMarked
 package dev.mainstay.sql.system;
 

@@ -16,13 +16,13 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Expressions of a plan as SQL, in PostgreSQL's form with all its parentheses.
+/// Formats the expressions of a plan as SQL, fully parenthesized as PostgreSQL's EXPLAIN does.
 final class ExplainExpressions {
 
     private final CatalogView catalog;
     private final Function<Expr, String> names;
 
-    /// @param names what stands for a [Expr.Slot] and for a [Expr.Param] of the execution
+    /// @param names returns the text for an [Expr.Slot] or an execution [Expr.Param]
     ExplainExpressions(CatalogView catalog, Function<Expr, String> names) {
         this.catalog = catalog;
         this.names = names;
@@ -205,7 +205,7 @@ final class ExplainExpressions {
         return joiner.toString();
     }
 
-    /// A sort key, with what is not the default.
+    /// Formats a sort key, with its direction and NULLS order unless they are the defaults.
     String key(Expr.SortKey key) {
         var text = of(key.expression());
         var operator = BuiltInOperators.of(key.operator());

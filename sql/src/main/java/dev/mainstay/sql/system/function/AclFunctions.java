@@ -20,7 +20,7 @@ import java.util.Iterator;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Values of type `aclitem`: a grant as text, `bob=r/postgres`.
+/// The functions of type `aclitem`, which is a grant as text: `bob=r/postgres`.
 final class AclFunctions {
 
     private static final int[] EXPLODED = {Oids.OID, Oids.OID, Oids.TEXT, Oids.BOOL};

@@ -29,7 +29,7 @@ final class BuiltInRoutines {
         return rows;
     }
 
-    /// The routine has no parameters: `procedure` tells them.
+    /// Returns the function as a routine without parameters; `procedure` has those.
     static Routine of(Procedure procedure, CatalogView catalog) {
         var row = Objects.requireNonNull(ROWS.get(procedure.oid()));
         return new Routine(

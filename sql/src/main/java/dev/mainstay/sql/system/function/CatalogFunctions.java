@@ -2,7 +2,7 @@ package dev.mainstay.sql.system.function;
 
 import dev.mainstay.sql.function.Builtins;
 
-/// All functions of this package.
+/// Registers all functions of this package.
 public final class CatalogFunctions {
 
     private CatalogFunctions() {}

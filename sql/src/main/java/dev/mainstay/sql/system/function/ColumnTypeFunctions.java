@@ -10,8 +10,9 @@ import dev.mainstay.sql.type.Types;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of `information_schema`: what a column's type and typmod say in SQL's own terms.
-/// Clients call some of them too. Known by their oids, because PostgreSQL's are written in SQL.
+/// The helper functions of `information_schema`, which describe a type and typmod in the SQL
+/// standard's terms. Some clients call them too. They are registered by oid, because PostgreSQL's
+/// are written in SQL.
 final class ColumnTypeFunctions {
 
     private static final int HEADER = 4;
@@ -22,7 +23,7 @@ final class ColumnTypeFunctions {
 
     private ColumnTypeFunctions() {}
 
-    /// Works on a type's oid and its typmod.
+    /// Computes a property from a type's oid and its typmod.
     @FunctionalInterface
     private interface Detail {
         @Nullable Object of(int type, int typmod);
@@ -46,7 +47,7 @@ final class ColumnTypeFunctions {
                         detail.of(oid(type), typmod instanceof Integer number ? number : -1));
     }
 
-    /// Where a column stands in an index, from 1.
+    /// Returns a column's position in an index, from 1.
     private static @Nullable Object place(
             CallSite call, @Nullable Object id, @Nullable Object column) {
         var table = call.env().catalog().tableOfIndex(oid(id));
@@ -119,7 +120,7 @@ final class ColumnTypeFunctions {
         };
     }
 
-    /// As `DAY TO SECOND`.
+    /// Returns an interval type's fields, such as `DAY TO SECOND`.
     private static @Nullable Object interval(int type, int typmod) {
         if (type != Oids.INTERVAL) {
             return null;

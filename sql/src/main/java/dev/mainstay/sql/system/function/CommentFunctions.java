@@ -9,7 +9,7 @@ import dev.mainstay.sql.system.BuiltInComments;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// What COMMENT ON said.
+/// `obj_description` and the other functions that read comments.
 final class CommentFunctions {
 
     private CommentFunctions() {}

@@ -12,7 +12,7 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Constraints as ALTER TABLE … ADD CONSTRAINT would have them.
+/// `pg_get_constraintdef`: a constraint as ALTER TABLE … ADD CONSTRAINT would write it.
 record ConstraintDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean isPretty) {
 
     String of(Relation table, Constraint constraint) {

@@ -13,7 +13,7 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_get_indexdef` and its relatives: how something was made, as SQL.
+/// `pg_get_indexdef` and the other functions that show an object's definition as SQL.
 final class DefinitionFunctions {
 
     private DefinitionFunctions() {}
@@ -51,7 +51,7 @@ final class DefinitionFunctions {
                     "pg_get_statisticsobjdef_expressions",
                     "pg_get_replica_identity_index"
                 }) {
-            // There is nothing of which these could tell.
+            // These kinds of objects do not exist here.
             builtins.one(name, (_, _) -> null);
         }
         builtins.one("pg_get_triggerdef", (call, id) -> trigger(call, oid(id), false))

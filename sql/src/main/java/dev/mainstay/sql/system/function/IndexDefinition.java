@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// An index as the CREATE INDEX that would make it.
+/// `pg_get_indexdef`: an index as its CREATE INDEX statement.
 record IndexDefinition(
         CatalogView catalog,
         StoredSqlDisplay texts,
@@ -20,7 +20,7 @@ record IndexDefinition(
         Index index,
         boolean isPretty) {
 
-    /// Operator classes that have to be named, because no type has them by itself.
+    /// The operator classes that must be named, because they are no type's default.
     private static final Map<Integer, String> NAMED_CLASSES = new HashMap<>();
 
     private static final Map<Integer, String> COLLATIONS = new HashMap<>();
@@ -36,7 +36,7 @@ record IndexDefinition(
         }
     }
 
-    /// One column, without what stands behind it; null if there is none.
+    /// Returns one column without its options, or an empty text if there is no such column.
     @Nullable String column(int number) {
         int keys = index.parts().size();
         if (number <= 0 || number > keys + index.included().size()) {

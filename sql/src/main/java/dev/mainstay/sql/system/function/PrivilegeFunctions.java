@@ -20,13 +20,13 @@ import dev.mainstay.sql.type.ValueLimit;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// `has_table_privilege` and its relatives. Each kind comes in six forms: for the current user or
-/// another one, named or numbered, and the object likewise.
+/// `has_table_privilege` and its relatives. Each has six forms: the role is the current one, a name
+/// or an oid, and the object is a name or an oid.
 final class PrivilegeFunctions {
 
     private PrivilegeFunctions() {}
 
-    /// Finds what a name or an oid means; null if it is an oid that nothing has.
+    /// Resolves a name or an oid. Returns null for an oid that no object has.
     @FunctionalInterface
     private interface Finder {
         @Nullable Target find(CallSite call, @Nullable Object object);

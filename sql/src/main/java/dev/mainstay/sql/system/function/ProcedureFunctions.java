@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// How functions are declared.
+/// `pg_get_function_arguments` and the other functions that show a routine's declaration.
 final class ProcedureFunctions {
 
     private ProcedureFunctions() {}
@@ -73,7 +73,8 @@ final class ProcedureFunctions {
                 .strip();
     }
 
-    /// How many arguments an ordered-set aggregate takes before WITHIN GROUP; -1 for all others.
+    /// Returns how many arguments an ordered-set aggregate takes before WITHIN GROUP; -1 for all
+    /// others.
     private static int directArguments(Procedure procedure) {
         if (procedure.kind() == RoutineKind.AGGREGATE) {
             for (var row : Seed.of("pg_aggregate").rows()) {
@@ -103,7 +104,7 @@ final class ProcedureFunctions {
         return mode(procedure, index).isInput();
     }
 
-    /// @param index among all parameters, OUT ones included
+    /// @param index the position among all parameters, OUT ones included
     private static @Nullable String defaultOf(CallSite call, Procedure procedure, int index) {
         if (index < 0 || index >= types(procedure).size() || !isInput(procedure, index)) {
             return null;

@@ -12,12 +12,12 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Rows and arrays as functions give them.
+/// Builds the rows and arrays that catalog functions return, and reads their arguments.
 final class ResultValues {
 
     private ResultValues() {}
 
-    /// A row of a function with several OUT parameters.
+    /// Builds the result of a function with several OUT parameters.
     static PgRecord row(int[] types, @Nullable Object... values) {
         var found = new CheckedList<PgType>();
         for (int type : types) {
@@ -35,7 +35,7 @@ final class ResultValues {
         return argument instanceof Long value ? value.intValue() : 0;
     }
 
-    /// What an object's name means, or null if there is none of that name.
+    /// Resolves an object's name to its oid, or returns null if there is no such object.
     static @Nullable Object lookUp(CallSite call, int type, @Nullable Object name) {
         try {
             return call.env().formats().names().oid(type, String.valueOf(name));

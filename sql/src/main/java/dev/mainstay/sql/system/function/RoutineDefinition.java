@@ -8,7 +8,7 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.ValueLimit;
 import java.util.Set;
 
-/// `pg_get_functiondef`: the statement that makes a function.
+/// `pg_get_functiondef`: a routine as its CREATE statement.
 final class RoutineDefinition {
 
     /// Settings whose value is a list of names.
@@ -28,7 +28,7 @@ final class RoutineDefinition {
         this.routine = routine;
     }
 
-    /// @param arguments as `pg_get_function_arguments` gives them; `result` likewise
+    /// @param arguments as `pg_get_function_arguments` returns them; likewise `result`
     String statement(String arguments, String result) {
         boolean isProcedure = routine.kind() == RoutineKind.PROCEDURE;
         var schema = catalog.namespace(routine.namespace());
@@ -96,7 +96,7 @@ final class RoutineDefinition {
         text.append('\n');
     }
 
-    /// Between dollars that the body does not have.
+    /// Appends the body in dollar quotes, with a tag that the body does not contain.
     private void body(String tag) {
         var quote = new StringBuilder("$").append(tag);
         while (routine.source().contains(quote)) {

@@ -15,7 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The search path, keywords, options, and whatever else clients ask about the catalog.
+/// Functions about the search path, keywords and options, and other small catalog functions.
 final class SchemaFunctions {
 
     private static final int[] KEYWORD = {
@@ -46,7 +46,7 @@ final class SchemaFunctions {
         return schema == null ? null : schema.name();
     }
 
-    /// @param withImplicit whether schemas count that are searched without being named
+    /// @param withImplicit whether to include schemas that are searched without being named
     private static Object all(CallSite call, @Nullable Object withImplicit) {
         var catalog = call.env().catalog();
         var setting = String.valueOf(call.env().setting("search_path"));

@@ -13,7 +13,7 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import dev.mainstay.sql.type.Oids;
 import org.jspecify.annotations.Nullable;
 
-/// How sequences are defined, and which column has one.
+/// Functions that show a sequence's parameters and last value, and a column's sequence.
 final class SequenceQueries {
 
     private static final int[] PARAMETERS = {

@@ -12,7 +12,7 @@ import dev.mainstay.sql.kind.RelationKind;
 import dev.mainstay.sql.service.TableSizes;
 import org.jspecify.annotations.Nullable;
 
-/// How much room things take, as far as it is known: estimates, 0 where there are none.
+/// `pg_relation_size` and its relatives. Sizes are estimates, and 0 where there is none.
 final class SizeFunctions {
 
     private static final int DEFAULT_TABLESPACE = 1663;
@@ -64,7 +64,7 @@ final class SizeFunctions {
         }
         long bytes = withRows ? sizes.size(relation).bytes() : 0;
         for (var index : relation.indexes()) {
-            // Rows lie under the primary key.
+            // The primary index holds the rows, which count as the table's.
             bytes += withIndexes && !index.holdsRows() ? sizes.size(relation, index).bytes() : 0;
         }
         return bytes;
@@ -89,7 +89,7 @@ final class SizeFunctions {
         };
     }
 
-    /// Everything lies in the default tablespace.
+    /// Returns a tablespace's size. Everything is in the default tablespace.
     private static @Nullable Object tablespace(CallSite call, int oid) {
         return switch (oid) {
             case DEFAULT_TABLESPACE -> all(call);

@@ -24,8 +24,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The functions from which PostgreSQL makes its statistics views. Here they are made from the
-/// views.
+/// The `pg_stat_get_*` functions. PostgreSQL builds its statistics views from them; here most of
+/// them read the views.
 final class StatisticsFunctions {
 
     private static final String DATABASE = "pg_stat_get_db_";
@@ -68,7 +68,7 @@ final class StatisticsFunctions {
         }
     }
 
-    /// What this node has counted of one table or index.
+    /// Registers the functions for this node's counters of a table or index.
     private static void registerOfTables(Builtins builtins) {
         count(builtins, "numscans", Kind.SCANS);
         count(builtins, "tuples_inserted", Kind.INSERTED);
@@ -132,7 +132,7 @@ final class StatisticsFunctions {
         return call.env().engine().activity();
     }
 
-    /// As the views `pg_stat_database` and `pg_stat_database_conflicts` call it.
+    /// Returns a function's column in `pg_stat_database` or `pg_stat_database_conflicts`.
     private static String column(String function) {
         return switch (function) {
             case "blocks_hit" -> "blks_hit";
@@ -172,7 +172,7 @@ final class StatisticsFunctions {
         return column.equals("numbackends") ? (Object) 0 : null;
     }
 
-    /// A row with what the function's OUT parameters name.
+    /// Builds a row from the values that the function's OUT parameters name.
     private static PgRecord row(Procedure function, Map<String, @Nullable Object> values) {
         var types = new CheckedList<Integer>();
         var fields = new CheckedList<@Nullable Object>();
@@ -201,7 +201,7 @@ final class StatisticsFunctions {
         return rows(function, read(call, view));
     }
 
-    /// One row also where there is no receiver, as PostgreSQL gives it.
+    /// Returns one row even if there is no receiver, as PostgreSQL does.
     private static Object receiver(CallSite call) {
         var found = read(call, "pg_stat_wal_receiver");
         return row(

@@ -10,13 +10,13 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// `pg_get_triggerdef`: the statement that makes a trigger.
+/// `pg_get_triggerdef`: a trigger as its CREATE statement.
 final class TriggerDefinition {
 
     private final CatalogView catalog;
     private final StoredSqlDisplay texts;
 
-    /// Whether names in the search path stand alone.
+    /// Whether names on the search path are written without their schema.
     private final boolean isPretty;
 
     TriggerDefinition(CatalogView catalog, StoredSqlDisplay texts, boolean isPretty) {

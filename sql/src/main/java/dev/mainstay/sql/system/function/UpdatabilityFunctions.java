@@ -12,7 +12,7 @@ import dev.mainstay.sql.kind.TriggerEvent;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the rows of tables and views can be changed.
+/// `pg_relation_is_updatable` and `pg_column_is_updatable`.
 final class UpdatabilityFunctions {
 
     private static final int UPDATE = 1 << 2;
@@ -32,7 +32,7 @@ final class UpdatabilityFunctions {
                         (call, a) -> isWritable(call, oid(a[0]), (Short) a[1]));
     }
 
-    /// The bits of the commands that work.
+    /// Returns a bit for each command that the relation supports without triggers.
     private static int commands(CallSite call, int id) {
         var relation = call.env().catalog().relation(id);
         if (relation == null) {
@@ -74,7 +74,7 @@ final class UpdatabilityFunctions {
     }
 
     private static @Nullable Set<Integer> writable(CallSite call, Relation relation) {
-        // What is computed is for reading, and there are many such views.
+        // System views are read-only, and too many to analyze.
         boolean isUsers = Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) >= 0;
         return relation.kind() == RelationKind.VIEW && isUsers
                 ? call.env().engine().storedSql().writableColumns(relation)

@@ -10,7 +10,7 @@ import dev.mainstay.sql.function.ProcedureCatalog;
 import dev.mainstay.sql.type.PgType;
 import org.jspecify.annotations.Nullable;
 
-/// Whether names are found without their schema; who has an oid.
+/// `pg_table_is_visible` and its relatives, and `pg_get_userbyid`.
 final class VisibilityFunctions {
 
     private static final int PG_CATALOG = 11;
@@ -79,7 +79,7 @@ final class VisibilityFunctions {
         return false;
     }
 
-    /// Not if one with the same arguments comes first.
+    /// A function is not visible if one with the same arguments comes first on the search path.
     private static @Nullable Object isFunctionVisible(CallSite call, int oid) {
         var catalog = call.env().catalog();
         var procedure = ProcedureCatalog.of(catalog, oid);

@@ -6,7 +6,7 @@ import dev.mainstay.sql.type.IdentifierQuoting;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// How the search path of a catalog makes names.
+/// Qualifies names as a catalog's search path requires.
 final class VisibleNames {
 
     private VisibleNames() {}
@@ -16,7 +16,7 @@ final class VisibleNames {
         return schema == null ? "" : IdentifierQuoting.quote(schema.name());
     }
 
-    /// With its schema where the search path does not find it.
+    /// Returns a relation's name, qualified unless the search path finds it.
     static String relation(CatalogView catalog, Relation relation) {
         var name = IdentifierQuoting.quote(relation.name());
         return isVisible(catalog, relation.namespace(), relation.name())
@@ -24,7 +24,7 @@ final class VisibleNames {
                 : schema(catalog, relation.namespace()) + "." + name;
     }
 
-    /// Whether the search path finds this relation or index under its mere name.
+    /// Returns whether the search path finds this relation or index by its unqualified name.
     static boolean isVisible(CatalogView catalog, int namespace, String name) {
         for (int searched : catalog.searchPath()) {
             if (catalog.relation(searched, name) != null
