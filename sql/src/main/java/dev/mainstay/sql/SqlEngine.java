@@ -51,7 +51,7 @@ import dev.mainstay.sql.session.Engine;
 import dev.mainstay.sql.session.ResultColumn;
 import dev.mainstay.sql.session.StatementSource;
 import dev.mainstay.sql.system.SystemCatalog;
-import dev.mainstay.sql.table.StoredChanges;
+import dev.mainstay.sql.table.RowChangeTexts;
 import dev.mainstay.sql.table.StoredRewrite;
 import dev.mainstay.sql.table.StoredSizes;
 import dev.mainstay.sql.table.StoredTables;
@@ -121,7 +121,7 @@ public final class SqlEngine implements Engine {
                 new StoredSizes(database, env),
                 changes.of(env),
                 slots,
-                new StoredChanges(env),
+                new RowChangeTexts(env),
                 new SessionSequences(sequences, env));
     }
 
@@ -396,7 +396,7 @@ public final class SqlEngine implements Engine {
 
     @Override
     public void finish(Work work) {
-        DdlExecutor.finish(ddl(work));
+        DdlExecutor.runOnCommitActions(ddl(work));
     }
 
     private Rows rows(Plan.Statement plan, Work work) {

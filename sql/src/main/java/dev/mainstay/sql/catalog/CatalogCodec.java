@@ -30,7 +30,7 @@ public final class CatalogCodec {
 
     /// @param gate receives each feature that the object uses, and throws to refuse it
     static byte[] encode(CatalogObject object, Consumer<Feature> gate) {
-        var to = new FieldWriter(gate).letter((char) FIRST);
+        var to = new CatalogFieldWriter(gate).letter((char) FIRST);
         switch (object) {
             case Relation relation -> RelationCodec.write(to, relation);
             case Routine routine -> RoutineCodec.write(to, routine);
@@ -79,7 +79,9 @@ public final class CatalogCodec {
         if (format != FIRST) {
             throw new IllegalStateException("a newer version wrote the catalog: format " + format);
         }
-        var from = new FieldReader(ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
+        var from =
+                new CatalogFieldReader(
+                        ByteBuffer.wrap(value, offset + 1, value.length - offset - 1));
         return switch ((char) key[1]) {
             case CatalogPrefix.RELATION -> RelationCodec.read(from);
             case CatalogPrefix.ROUTINE -> RoutineCodec.read(from);
@@ -122,7 +124,7 @@ public final class CatalogCodec {
     }
 
     /// Writes settings. A value that an older build would not apply is gated by its feature.
-    static FieldWriter settings(FieldWriter to, Map<String, String> values) {
+    static CatalogFieldWriter settings(CatalogFieldWriter to, Map<String, String> values) {
         values.forEach((name, value) ->
                 to.uses(
                         Feature.ROUTE_ON_DEMOTE,
@@ -130,41 +132,41 @@ public final class CatalogCodec {
         return to.texts(values);
     }
 
-    private static void statistics(FieldWriter to, TableStatistics.Column column) {
+    private static void statistics(CatalogFieldWriter to, TableStatistics.Column column) {
         to.number(column.attribute())
                 .text(Double.toString(column.nullFraction()))
                 .number(column.width())
                 .text(Double.toString(column.distinct()))
                 .text(Double.toString(column.correlation()))
-                .list(column.common(), FieldWriter::text)
+                .list(column.common(), CatalogFieldWriter::text)
                 .list(column.frequencies(), (sink, value) -> sink.text(Double.toString(value)))
-                .list(column.histogram(), FieldWriter::text);
+                .list(column.histogram(), CatalogFieldWriter::text);
     }
 
-    private static TableStatistics.Column statistics(FieldReader from) {
+    private static TableStatistics.Column statistics(CatalogFieldReader from) {
         return new TableStatistics.Column(
                 from.number(),
                 Double.parseDouble(from.text()),
                 from.number(),
                 Double.parseDouble(from.text()),
                 Double.parseDouble(from.text()),
-                from.list(FieldReader::text),
+                from.list(CatalogFieldReader::text),
                 from.list(source -> Double.parseDouble(source.text())),
-                from.list(FieldReader::text));
+                from.list(CatalogFieldReader::text));
     }
 
-    private static void grant(FieldWriter to, Grants.Grant grant) {
+    private static void grant(CatalogFieldWriter to, Grants.Grant grant) {
         to.number(grant.grantee())
                 .number(grant.grantor())
                 .text(grant.privileges())
                 .text(grant.options());
     }
 
-    private static Grants.Grant grant(FieldReader from) {
+    private static Grants.Grant grant(CatalogFieldReader from) {
         return new Grants.Grant(from.number(), from.number(), from.text(), from.text());
     }
 
-    private static void role(FieldWriter to, Role role) {
+    private static void role(CatalogFieldWriter to, Role role) {
         to.number(role.oid())
                 .text(role.name())
                 .flag(role.isSuperuser())
@@ -176,10 +178,10 @@ public final class CatalogCodec {
                 .flag(role.bypassesRowSecurity())
                 .number(role.connectionLimit())
                 .optional(role.password())
-                .optional(role.validUntil(), FieldWriter::number);
+                .optional(role.validUntil(), CatalogFieldWriter::number);
     }
 
-    private static Role role(FieldReader from) {
+    private static Role role(CatalogFieldReader from) {
         return new Role(
                 from.number(),
                 from.text(),
@@ -192,10 +194,10 @@ public final class CatalogCodec {
                 from.flag(),
                 from.number(),
                 from.optional(),
-                from.optional(FieldReader::int64));
+                from.optional(CatalogFieldReader::int64));
     }
 
-    private static void type(FieldWriter to, UserType type) {
+    private static void type(CatalogFieldWriter to, UserType type) {
         to.number(type.oid())
                 .number(type.namespace())
                 .text(type.name())
@@ -214,7 +216,7 @@ public final class CatalogCodec {
                 .list(type.references(), RelationCodec::reference);
     }
 
-    private static UserType type(FieldReader from) {
+    private static UserType type(CatalogFieldReader from) {
         return new UserType(
                 from.number(),
                 from.number(),
@@ -233,7 +235,7 @@ public final class CatalogCodec {
                 from.list(RelationCodec::reference));
     }
 
-    private static void label(FieldWriter to, EnumValue label) {
+    private static void label(CatalogFieldWriter to, EnumValue label) {
         to.number(label.oid())
                 .number(Float.floatToIntBits(label.order()))
                 .text(label.label())
@@ -241,21 +243,21 @@ public final class CatalogCodec {
                 .text(label.fraction());
     }
 
-    private static EnumValue label(FieldReader from) {
+    private static EnumValue label(CatalogFieldReader from) {
         int oid = from.number();
         float order = Float.intBitsToFloat(from.number());
         var label = from.text();
         return new EnumValue(oid, order, from.text(), label);
     }
 
-    private static void check(FieldWriter to, UserType.Check check) {
+    private static void check(CatalogFieldWriter to, UserType.Check check) {
         to.number(check.oid())
                 .text(check.name())
                 .text(check.expression())
                 .flag(check.isValidated());
     }
 
-    private static UserType.Check check(FieldReader from) {
+    private static UserType.Check check(CatalogFieldReader from) {
         return new UserType.Check(from.number(), from.text(), from.text(), from.flag());
     }
 }

@@ -37,7 +37,7 @@ final class RelationCodec {
 
     private RelationCodec() {}
 
-    static void write(FieldWriter to, Relation relation) {
+    static void write(CatalogFieldWriter to, Relation relation) {
         to.number(relation.oid())
                 .number(relation.namespace())
                 .text(relation.name())
@@ -60,7 +60,7 @@ final class RelationCodec {
                 .list(relation.triggers(), RelationCodec::trigger);
     }
 
-    static Relation read(FieldReader from) {
+    static Relation read(CatalogFieldReader from) {
         return new Relation(
                 from.number(),
                 from.number(),
@@ -84,7 +84,7 @@ final class RelationCodec {
                 from.list(RelationCodec::trigger));
     }
 
-    private static void trigger(FieldWriter to, Trigger trigger) {
+    private static void trigger(CatalogFieldWriter to, Trigger trigger) {
         to.number(trigger.oid())
                 .text(trigger.name())
                 .number(trigger.function())
@@ -96,7 +96,7 @@ final class RelationCodec {
                                 .collect(Collectors.joining()))
                 .numbers(trigger.columns())
                 .optional(trigger.condition())
-                .list(trigger.arguments(), FieldWriter::text)
+                .list(trigger.arguments(), CatalogFieldWriter::text)
                 .letter(trigger.enabled().letter())
                 .flag(trigger.isConstraint())
                 .flag(trigger.isDeferrable())
@@ -106,7 +106,7 @@ final class RelationCodec {
                 .flag(trigger.isInstead());
     }
 
-    private static Trigger trigger(FieldReader from) {
+    private static Trigger trigger(CatalogFieldReader from) {
         return new Trigger(
                 from.number(),
                 from.text(),
@@ -116,7 +116,7 @@ final class RelationCodec {
                 from.text().chars().mapToObj(letter -> TriggerEvent.of((char) letter)).toList(),
                 from.numbers(),
                 from.optional(),
-                from.list(FieldReader::text),
+                from.list(CatalogFieldReader::text),
                 TriggerFiring.of(from.letter()),
                 from.flag(),
                 from.flag(),
@@ -126,18 +126,18 @@ final class RelationCodec {
                 from.flag());
     }
 
-    static void reference(FieldWriter to, Reference reference) {
+    static void reference(CatalogFieldWriter to, Reference reference) {
         to.number(reference.dependent())
                 .number(reference.catalog())
                 .number(reference.object())
                 .number(reference.column());
     }
 
-    static Reference reference(FieldReader from) {
+    static Reference reference(CatalogFieldReader from) {
         return new Reference(from.number(), from.number(), from.number(), from.number());
     }
 
-    private static void column(FieldWriter to, Column column) {
+    private static void column(CatalogFieldWriter to, Column column) {
         to.number(column.number())
                 .text(column.name())
                 .number(column.type())
@@ -153,7 +153,7 @@ final class RelationCodec {
                 .texts(column.settings());
     }
 
-    private static Column column(FieldReader from) {
+    private static Column column(CatalogFieldReader from) {
         return new Column(
                 from.number(),
                 from.text(),
@@ -170,7 +170,7 @@ final class RelationCodec {
                 from.texts());
     }
 
-    private static void index(FieldWriter to, Index index) {
+    private static void index(CatalogFieldWriter to, Index index) {
         to.number(index.oid())
                 .text(index.name())
                 .number(index.storage())
@@ -187,7 +187,7 @@ final class RelationCodec {
                 .flag(index.isDeferrable());
     }
 
-    private static Index index(FieldReader from) {
+    private static Index index(CatalogFieldReader from) {
         return new Index(
                 from.number(),
                 from.text(),
@@ -205,7 +205,7 @@ final class RelationCodec {
                 from.flag());
     }
 
-    private static void part(FieldWriter to, Part part) {
+    private static void part(CatalogFieldWriter to, Part part) {
         to.uses(Feature.MORE_KEY_TYPES, NEWER_OPERATOR_CLASSES.contains(part.operatorClass()))
                 .number(part.column())
                 .optional(part.expression())
@@ -218,7 +218,7 @@ final class RelationCodec {
                 .number(part.keyVersion());
     }
 
-    private static Part part(FieldReader from) {
+    private static Part part(CatalogFieldReader from) {
         return new Part(
                 from.number(),
                 from.optional(),
@@ -230,7 +230,7 @@ final class RelationCodec {
                 from.number());
     }
 
-    private static void constraint(FieldWriter to, Constraint constraint) {
+    private static void constraint(CatalogFieldWriter to, Constraint constraint) {
         to.number(constraint.oid())
                 .text(constraint.name())
                 .letter(constraint.kind().letter())
@@ -244,7 +244,7 @@ final class RelationCodec {
                 .flag(constraint.isNoInherit());
     }
 
-    private static Constraint constraint(FieldReader from) {
+    private static Constraint constraint(CatalogFieldReader from) {
         return new Constraint(
                 from.number(),
                 from.text(),
@@ -259,7 +259,7 @@ final class RelationCodec {
                 from.flag());
     }
 
-    private static void foreign(FieldWriter to, ForeignKey foreign) {
+    private static void foreign(CatalogFieldWriter to, ForeignKey foreign) {
         to.number(foreign.table())
                 .numbers(foreign.columns())
                 .letter(foreign.onUpdate().letter())
@@ -268,7 +268,7 @@ final class RelationCodec {
                 .numbers(foreign.setColumns());
     }
 
-    private static ForeignKey foreign(FieldReader from) {
+    private static ForeignKey foreign(CatalogFieldReader from) {
         return new ForeignKey(
                 from.number(),
                 from.numbers(),
@@ -278,7 +278,7 @@ final class RelationCodec {
                 from.numbers());
     }
 
-    private static void sequence(FieldWriter to, Sequence sequence) {
+    private static void sequence(CatalogFieldWriter to, Sequence sequence) {
         to.number(sequence.type())
                 .number(sequence.start())
                 .number(sequence.increment())
@@ -292,7 +292,7 @@ final class RelationCodec {
                 .number(sequence.first());
     }
 
-    private static Sequence sequence(FieldReader from) {
+    private static Sequence sequence(CatalogFieldReader from) {
         return new Sequence(
                 from.number(),
                 from.int64(),

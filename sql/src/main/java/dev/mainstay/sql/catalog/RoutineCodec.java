@@ -11,7 +11,7 @@ final class RoutineCodec {
 
     private RoutineCodec() {}
 
-    static void write(FieldWriter to, Routine routine) {
+    static void write(CatalogFieldWriter to, Routine routine) {
         to.number(routine.oid())
                 .number(routine.namespace())
                 .text(routine.name())
@@ -34,7 +34,7 @@ final class RoutineCodec {
                 .list(routine.references(), RelationCodec::reference);
     }
 
-    static Routine read(FieldReader from) {
+    static Routine read(CatalogFieldReader from) {
         return new Routine(
                 from.number(),
                 from.number(),
@@ -58,14 +58,14 @@ final class RoutineCodec {
                 from.list(RelationCodec::reference));
     }
 
-    private static void parameter(FieldWriter to, Parameter parameter) {
+    private static void parameter(CatalogFieldWriter to, Parameter parameter) {
         to.text(parameter.name())
                 .letter(parameter.mode().letter())
                 .number(parameter.type())
                 .optional(parameter.defaultText());
     }
 
-    private static Parameter parameter(FieldReader from) {
+    private static Parameter parameter(CatalogFieldReader from) {
         return new Parameter(
                 from.text(), ParameterMode.of(from.letter()), from.number(), from.optional());
     }

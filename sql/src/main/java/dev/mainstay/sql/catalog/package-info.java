@@ -12,7 +12,7 @@
 /// - Snapshots: [CatalogStore], [SessionCatalog], [CatalogSnapshot], [CatalogContents],
 ///   [UserTypes], [NewestCatalog], [CatalogHistory], [CatalogChangedException].
 /// - Disk format: [CatalogKeys], [NameKeys], [CatalogCodec], [RelationCodec], [RoutineCodec],
-///   [FieldWriter], [FieldReader], [KeyVersions].
+///   [CatalogFieldWriter], [CatalogFieldReader], [KeyVersions].
 /// - Built in: [BuiltInObjects], [SystemRelations], [SystemViews], [ClusterRelations], [EtcdTable].
 @NullMarked
 package dev.mainstay.sql.catalog;

@@ -43,7 +43,7 @@ final class AddColumn {
         var columns = new ColumnDdl(ddl, table.naming);
         columns.add(table.draft, definition);
         new RowTypeUsers(ddl, table.draft.rowType).check(table.draft);
-        AlterTableState.unplaced(() -> columns.finish(table.draft, definition));
+        AlterTableState.withoutErrorPosition(() -> columns.finish(table.draft, definition));
         table.store(columns.sequences);
         if (table.draft.storage != 0) {
             fill(table.column(name), columns);
@@ -63,13 +63,13 @@ final class AddColumn {
         if (column.identity() != IdentityKind.NONE) {
             int sequence = columns.sequences.getFirst().oid();
             table.values.put(column.number(), new Expr.NextValue(sequence, column.type()));
-            table.isRebuilt = true;
+            table.needsRewrite = true;
             return;
         }
         if (text == null) {
             var domain = ddl.view().userType(column.type());
-            if (domain != null && hasSay(domain)) {
-                table.isRebuilt = true;
+            if (domain != null && hasDefaultOrConstraints(domain)) {
+                table.needsRewrite = true;
                 table.values.put(column.number(), value(domain));
             } else {
                 fillWithNull(column);
@@ -77,7 +77,7 @@ final class AddColumn {
             return;
         }
         if (column.isGenerated()) {
-            table.isRebuilt = true;
+            table.needsRewrite = true;
             return;
         }
         var value =
@@ -90,16 +90,16 @@ final class AddColumn {
                                 column.typmod());
         if (new StoredSqlWriter.Stored(text, value, ddl.view()).isVolatile()) {
             table.values.put(column.number(), value);
-            table.isRebuilt = true;
+            table.needsRewrite = true;
             return;
         }
-        var constant = ddl.rewrite().evaluate(ddl.work(), value);
+        var constant = ddl.rewrite().evaluate(ddl.rewriteContext(), value);
         var type = ddl.view().type(column.type());
         if (constant == null || type == null) {
             fillWithNull(column);
             return;
         }
-        MissingValues.claimLabels(ddl, column);
+        MissingValues.touchEnums(ddl, column);
         table.constants.put(column.number(), value);
         table.draft.change(
                 column,
@@ -112,13 +112,13 @@ final class AddColumn {
     private void fillWithNull(Column column) {
         if (column.isNotNull()) {
             // The rewrite fails unless the table is empty.
-            table.isRebuilt = true;
+            table.needsRewrite = true;
             table.values.put(
                     column.number(), new Expr.Const(column.type(), column.typmod(), null, 0));
         }
     }
 
-    private boolean hasSay(UserType type) {
+    private boolean hasDefaultOrConstraints(UserType type) {
         return type.kind() == TypeKind.DOMAIN
                 && (type.isNotNull()
                         || type.defaultText() != null

@@ -50,7 +50,8 @@ final class AlterColumnType {
         var changed = new ColumnDraft(column);
         var collation = action.def().collClause();
         var columns = new ColumnDdl(ddl, table.naming);
-        AlterTableState.unplaced(() -> columns.setType(table.draft, changed, written, collation));
+        AlterTableState.withoutErrorPosition(
+                () -> columns.setType(table.draft, changed, written, collation));
         var former = table.before.column(action.name());
         if (former != null && former.identity() != IdentityKind.NONE) {
             SequenceOptions.checkType(changed.type, true);
@@ -64,16 +65,16 @@ final class AlterColumnType {
         changeDefault(column, changed);
         changed.missing = null;
         table.draft.columns.set(column.number() - 1, changed.build());
-        if (!isSameForm(column, changed, value)) {
+        if (!needsNoRewrite(column, changed, value)) {
             table.values.put(column.number(), value);
-            table.isRebuilt = true;
+            table.needsRewrite = true;
         } else {
             changed.missing = column.missing();
             table.draft.columns.set(column.number() - 1, changed.build());
         }
         new ForeignKeyDdl(ddl, table.naming).checkTypes(table.draft.build());
         if (table.draft.storage != 0) {
-            AlterTableState.unplaced(() -> rebuildTexts(column.number()));
+            AlterTableState.withoutErrorPosition(() -> rebuildTexts(column.number()));
         }
     }
 
@@ -180,7 +181,7 @@ final class AlterColumnType {
 
     /// Returns whether the stored values need no rewrite, which holds for strings whose length
     /// limit does not shrink.
-    private static boolean isSameForm(Column column, ColumnDraft changed, Expr value) {
+    private static boolean needsNoRewrite(Column column, ColumnDraft changed, Expr value) {
         boolean areStrings = isString(column.type()) && isString(changed.type);
         boolean isWider =
                 changed.typmod < 0 || (column.typmod() >= 0 && column.typmod() <= changed.typmod);
@@ -210,15 +211,15 @@ final class AlterColumnType {
             if (check == null || !constraint.columns().contains(column)) {
                 return constraint;
             }
-            var again = texts.again(check, relation, DdlExpressionKind.CHECK);
-            var worded = ConstraintDraft.worded(constraint, reworded(again, relation));
+            var again = texts.reanalyze(check, relation, DdlExpressionKind.CHECK);
+            var worded = ConstraintDraft.withExpression(constraint, deparse(again, relation));
             table.check(worded);
             return worded;
         });
-        table.draft.indexes.replaceAll(index -> again(index, column, relation));
+        table.draft.indexes.replaceAll(index -> withNewType(index, column, relation));
     }
 
-    private String reworded(StoredSqlWriter.Stored text, Relation relation) {
+    private String deparse(StoredSqlWriter.Stored text, Relation relation) {
         return Deparser.forStorage(ddl.view()).expression(text.expression(), relation);
     }
 
@@ -233,7 +234,7 @@ final class AlterColumnType {
                 : OperatorClasses.checked(part.operatorClass(), type, ddl.view());
     }
 
-    private Index again(Index index, int column, Relation relation) {
+    private Index withNewType(Index index, int column, Relation relation) {
         var parts = new ArrayList<Part>();
         for (var part : index.parts()) {
             var expression = part.expression();
@@ -252,13 +253,13 @@ final class AlterColumnType {
             } else if (expression != null) {
                 var key =
                         new StoredSqlWriter(ddl)
-                                .again(expression, relation, DdlExpressionKind.INDEX);
+                                .reanalyze(expression, relation, DdlExpressionKind.INDEX);
                 CreateIndex.requireImmutable(key, "index expression");
                 int type = key.expression().type();
                 parts.add(
                         new Part(
                                 0,
-                                reworded(key, relation),
+                                deparse(key, relation),
                                 type,
                                 part.isDescending(),
                                 part.areNullsFirst(),
@@ -273,9 +274,9 @@ final class AlterColumnType {
         if (predicate != null) {
             var condition =
                     new StoredSqlWriter(ddl)
-                            .again(predicate, relation, DdlExpressionKind.INDEX_PREDICATE);
+                            .reanalyze(predicate, relation, DdlExpressionKind.INDEX_PREDICATE);
             CreateIndex.requireImmutable(condition, "index predicate");
-            predicate = reworded(condition, relation);
+            predicate = deparse(condition, relation);
         }
         var changed = new IndexDraft(index);
         changed.parts = parts;

@@ -14,7 +14,7 @@ final class AlterIndex {
         this.ddl = ddl;
     }
 
-    void run(DdlStatement.Found found, List<AlterTableCmd> actions) {
+    void run(DdlStatement.Resolved found, List<AlterTableCmd> actions) {
         var index = found.index();
         if (index == null) {
             throw DdlErrors.wrongKind(found.name(), "an index");

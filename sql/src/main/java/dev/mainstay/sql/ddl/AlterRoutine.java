@@ -16,7 +16,7 @@ final class AlterRoutine {
     }
 
     void rename(ObjectType type, ObjectWithArgs object, String name) {
-        var routine = own(type, object);
+        var routine = getOwned(type, object);
         ddl.locks.lockExclusively(routine);
         ddl.permissions().checkCreate(routine.namespace());
         var draft = new RoutineDraft(routine);
@@ -25,7 +25,7 @@ final class AlterRoutine {
     }
 
     void move(ObjectType type, ObjectWithArgs object, int namespace) {
-        var routine = own(type, object);
+        var routine = getOwned(type, object);
         ddl.permissions().checkCreate(namespace);
         if (routine.namespace() != namespace) {
             ddl.locks.lockExclusively(routine);
@@ -35,19 +35,19 @@ final class AlterRoutine {
         }
     }
 
-    void give(ObjectType type, ObjectWithArgs object, int owner) {
-        var routine = own(type, object);
+    void changeOwner(ObjectType type, ObjectWithArgs object, int owner) {
+        var routine = getOwned(type, object);
         ddl.permissions().checkNewOwner(owner, routine.namespace());
-        give(routine, owner);
+        changeOwner(routine, owner);
     }
 
-    void give(Routine routine, int owner) {
+    void changeOwner(Routine routine, int owner) {
         var draft = new RoutineDraft(routine);
         draft.owner = owner;
         ddl.put(draft.build());
     }
 
-    private Routine own(ObjectType type, ObjectWithArgs object) {
+    private Routine getOwned(ObjectType type, ObjectWithArgs object) {
         var routine = new RoutineNames(ddl).get(type, object);
         ddl.permissions().checkOwner(routine);
         return routine;

@@ -43,7 +43,7 @@ final class AlterSystem {
         }
         new RoleDdl(ddl).set(RoleSettings.SYSTEM, 0, statement);
         if (name != null && name.equalsIgnoreCase(STANDBY_NAMES)) {
-            warnOfStrangers(statement);
+            warnOfUnknownMembers(statement);
         }
     }
 
@@ -78,7 +78,7 @@ final class AlterSystem {
 
     /// Warns of standby names that are not members. They may join later; until then commits may
     /// wait.
-    private void warnOfStrangers(VariableSetStmt statement) {
+    private void warnOfUnknownMembers(VariableSetStmt statement) {
         if (statement.args().size() != 1
                 || !(statement.args().getFirst() instanceof AConst(var names, _))) {
             return;

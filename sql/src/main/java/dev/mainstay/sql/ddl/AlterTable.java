@@ -110,12 +110,12 @@ final class AlterTable {
             throw new SqlException(
                             SqlState.WRONG_OBJECT_TYPE,
                             "ALTER action %s cannot be performed on relation \"%s\""
-                                    .formatted(words(action), relation.name()))
+                                    .formatted(actionName(action), relation.name()))
                     .withDetail("This operation is not supported for " + kinds + ".");
         }
     }
 
-    private static String words(AlterTableCmd action) {
+    private static String actionName(AlterTableCmd action) {
         return switch (action) {
             case AlterTableCmd.AddColumn _ -> "ADD COLUMN";
             case AlterTableCmd.ColumnDefault _ -> "ALTER COLUMN ... SET DEFAULT";

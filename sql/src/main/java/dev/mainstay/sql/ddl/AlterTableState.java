@@ -42,7 +42,7 @@ final class AlterTableState {
     final Map<Integer, Expr> constants = new HashMap<>();
 
     /// Whether the table must be rewritten.
-    boolean isRebuilt;
+    boolean needsRewrite;
 
     final List<Index> newIndexes = new ArrayList<>();
     final List<Relation.Constraint> unchecked = new ArrayList<>();
@@ -75,7 +75,8 @@ final class AlterTableState {
             case AlterTableCmd.AddColumn add -> new AddColumn(this).run(add);
             case AlterTableCmd.AlterColumnType type -> new AlterColumnType(this).run(type);
             case AlterTableCmd.DropColumn drop -> dropColumn(drop);
-            case AlterTableCmd.AddConstraint(var constraint) -> unplaced(() -> add(constraint));
+            case AlterTableCmd.AddConstraint(var constraint) ->
+                    withoutErrorPosition(() -> add(constraint));
             case AlterTableCmd.DropConstraint drop -> dropConstraint(drop);
             case AlterTableCmd.ValidateConstraint(var name) -> validate(name);
             case AlterTableCmd.AlterConstraint alter -> alter(alter);
@@ -104,13 +105,13 @@ final class AlterTableState {
             case AlterTableCmd.SetLogged(var isLogged) -> draft.isUnlogged = !isLogged;
             case AlterTableCmd.DropOids _ -> {}
             case AlterTableCmd.SwitchTrigger(var what, var name) ->
-                    TriggerDdl.turn(draft, what, name);
+                    TriggerDdl.setFiring(draft, what, name);
             default -> new InapplicableActions().apply(action);
         }
     }
 
     /// Runs an action and strips the position from its errors, as clients expect of ALTER TABLE.
-    static void unplaced(Runnable action) {
+    static void withoutErrorPosition(Runnable action) {
         try {
             action.run();
         } catch (SqlException e) {
@@ -215,10 +216,10 @@ final class AlterTableState {
                 nullable.add(column.number());
             }
         }
-        var index = new KeyConstraintDdl(ddl, naming).addLater(draft, constraint);
+        var index = new KeyConstraintDdl(ddl, naming).addToExisting(draft, constraint);
         notNull.addAll(index.isPrimary() ? nullable : List.of());
         if (index.holdsRows()) {
-            isRebuilt = true;
+            needsRewrite = true;
         } else {
             newIndexes.add(index);
         }
@@ -302,7 +303,7 @@ final class AlterTableState {
         var changed = values.keySet().stream().filter(n -> n <= before.columns().size()).toList();
         var keys = new ForeignKeyDdl(ddl, naming).lockKeysOver(draft.build(), changed);
         Relation after;
-        if (isRebuilt && before.storage() != 0) {
+        if (needsRewrite && before.storage() != 0) {
             constants.forEach(values::putIfAbsent);
             after = new TableRebuild(ddl).run(before, draft, values);
         } else {
@@ -310,21 +311,22 @@ final class AlterTableState {
             ddl.put(after);
             checkNotNull(after);
             for (var index : newIndexes) {
-                ddl.rewrite().fill(ddl.work(), after, index);
+                ddl.rewrite().fill(ddl.rewriteContext(), after, index);
             }
         }
         for (var constraint : unchecked) {
-            ddl.rewrite().check(ddl.work(), after, constraint);
+            ddl.rewrite().check(ddl.rewriteContext(), after, constraint);
         }
         for (var key : keys) {
             var child = key.child() == after.oid() ? after : ddl.view().relation(key.child());
-            ddl.rewrite().check(ddl.work(), Objects.requireNonNull(child), key.constraint());
+            ddl.rewrite()
+                    .check(ddl.rewriteContext(), Objects.requireNonNull(child), key.constraint());
         }
     }
 
     private void checkNotNull(Relation table) {
         if (!notNull.isEmpty() && before.storage() != 0) {
-            ddl.rewrite().checkNotNull(ddl.work(), table, notNull);
+            ddl.rewrite().checkNotNull(ddl.rewriteContext(), table, notNull);
         }
     }
 }

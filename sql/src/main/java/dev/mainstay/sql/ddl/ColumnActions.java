@@ -27,7 +27,7 @@ final class ColumnActions {
     void apply(AlterTableCmd action) {
         switch (action) {
             case AlterTableCmd.ColumnDefault change ->
-                    AlterTableState.unplaced(() -> setDefault(change));
+                    AlterTableState.withoutErrorPosition(() -> setDefault(change));
             case AlterTableCmd.DropExpression drop -> dropExpression(drop);
             case AlterTableCmd.SetStatistics(var name, _, int value) ->
                     set(

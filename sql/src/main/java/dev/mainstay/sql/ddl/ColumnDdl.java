@@ -53,7 +53,7 @@ final class ColumnDdl {
     }
 
     /// The constraints of a column definition that describe the column itself.
-    private static final class Said {
+    private static final class Declared {
         boolean isNull;
         boolean isNotNull;
         @Nullable Constraint value;
@@ -86,17 +86,17 @@ final class ColumnDdl {
         if (compression != null) {
             column.settings = Map.of("compression", compression);
         }
-        var said = said(table, definition, serial != null);
+        var declared = readConstraints(table, definition, serial != null);
         // Marked now, so that no generated column can use this one, whichever is defined first.
-        column.isGenerated = said.generated != null;
-        column.isNotNull = said.isNotNull || serial != null || said.identity != null;
-        if (said.isNull && column.isNotNull) {
+        column.isGenerated = declared.generated != null;
+        column.isNotNull = declared.isNotNull || serial != null || declared.identity != null;
+        if (declared.isNull && column.isNotNull) {
             throw conflict("conflicting NULL/NOT NULL declarations", name, table);
         }
         if (serial != null) {
             serial(table, column);
-        } else if (said.identity != null) {
-            identity(table, column, said.identity);
+        } else if (declared.identity != null) {
+            identity(table, column, declared.identity);
         }
         table.columns.add(column.build());
     }
@@ -169,65 +169,66 @@ final class ColumnDdl {
                 what + " for column \"" + column + "\" of table \"" + table.name + "\"");
     }
 
-    private static Said said(RelationDraft table, ColumnDef definition, boolean isSerial) {
-        var said = new Said();
+    private static Declared readConstraints(
+            RelationDraft table, ColumnDef definition, boolean isSerial) {
+        var declared = new Declared();
         var name = definition.colname();
         for (var constraint : definition.constraints()) {
             int position = constraint.location() + 1;
             switch (constraint.contype()) {
                 case NULL -> {
-                    if (said.isNotNull) {
+                    if (declared.isNotNull) {
                         throw conflict("conflicting NULL/NOT NULL declarations", name, table)
                                 .at(position);
                     }
-                    said.isNull = true;
+                    declared.isNull = true;
                 }
                 case NOTNULL -> {
-                    if (said.isNull) {
+                    if (declared.isNull) {
                         throw conflict("conflicting NULL/NOT NULL declarations", name, table)
                                 .at(position);
                     }
-                    said.isNotNull = true;
+                    declared.isNotNull = true;
                 }
                 case DEFAULT -> {
-                    if (said.value != null || isSerial) {
+                    if (declared.value != null || isSerial) {
                         throw conflict("multiple default values specified", name, table)
                                 .at(isSerial ? 0 : position);
                     }
-                    said.value = constraint;
+                    declared.value = constraint;
                 }
                 case IDENTITY -> {
-                    if (said.identity != null) {
+                    if (declared.identity != null) {
                         throw conflict("multiple identity specifications", name, table)
                                 .at(position);
                     }
-                    said.identity = constraint;
+                    declared.identity = constraint;
                 }
                 case GENERATED -> {
-                    if (said.generated != null) {
+                    if (declared.generated != null) {
                         throw conflict("multiple generation clauses specified", name, table)
                                 .at(position);
                     }
-                    said.generated = constraint;
+                    declared.generated = constraint;
                 }
                 case CHECK, PRIMARY, UNIQUE, EXCLUSION, FOREIGN -> {}
             }
-            checkTogether(said, name, table, position, isSerial);
+            checkTogether(declared, name, table, position, isSerial);
         }
-        return said;
+        return declared;
     }
 
     private static void checkTogether(
-            Said said, String name, RelationDraft table, int position, boolean isSerial) {
-        boolean hasDefault = said.value != null || isSerial;
-        if (hasDefault && said.identity != null) {
+            Declared declared, String name, RelationDraft table, int position, boolean isSerial) {
+        boolean hasDefault = declared.value != null || isSerial;
+        if (hasDefault && declared.identity != null) {
             throw conflict("both default and identity specified", name, table).at(position);
         }
-        if (hasDefault && said.generated != null) {
+        if (hasDefault && declared.generated != null) {
             throw conflict("both default and generation expression specified", name, table)
                     .at(position);
         }
-        if (said.identity != null && said.generated != null) {
+        if (declared.identity != null && declared.generated != null) {
             throw conflict("both identity and generation expression specified", name, table)
                     .at(position);
         }

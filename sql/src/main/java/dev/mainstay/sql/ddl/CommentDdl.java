@@ -101,7 +101,7 @@ final class CommentDdl {
         ddl.permissions().checkTypeOwner(type, user == null ? owner : user.owner());
     }
 
-    private DdlStatement.Found get(List<String> names) {
+    private DdlStatement.Resolved get(List<String> names) {
         var schema = names.size() > 1 ? names.get(names.size() - 2) : null;
         var found = ddl.find(schema, names.getLast());
         if (found == null) {

@@ -70,7 +70,7 @@ final class ConstraintDraft {
         return draft.build();
     }
 
-    static Constraint worded(Constraint constraint, String expression) {
+    static Constraint withExpression(Constraint constraint, String expression) {
         var draft = new ConstraintDraft(constraint);
         draft.expression = expression;
         return draft.build();

@@ -56,7 +56,7 @@ final class CreateIndex {
         draft.add(made);
         var changed = draft.build();
         ddl.put(changed);
-        ddl.rewrite().fill(ddl.work(), changed, made);
+        ddl.rewrite().fill(ddl.rewriteContext(), changed, made);
     }
 
     private IndexDraft define(IndexStmt statement, RelationDraft table) {
@@ -197,7 +197,7 @@ final class CreateIndex {
                 expression, part -> part instanceof Expr.Var || part instanceof Expr.CaseValue)) {
             ExprTree.each(expression, this::checkConstants);
         } else if (!(expression instanceof Expr.Const)) {
-            ddl.rewrite().evaluate(ddl.work(), expression);
+            ddl.rewrite().evaluate(ddl.rewriteContext(), expression);
         }
     }
 

@@ -48,7 +48,7 @@ final class CreateRoutine {
         RoutineSignatures.check(draft.build(), ddl.view());
         body(draft, statement);
         draft.references = new ArrayList<>(references);
-        var known = known(draft);
+        var known = findExisting(draft);
         if (known != null) {
             replace(statement, draft, known);
             return;
@@ -229,7 +229,7 @@ final class CreateRoutine {
         references.addAll(body.references());
     }
 
-    private @Nullable Routine known(RoutineDraft draft) {
+    private @Nullable Routine findExisting(RoutineDraft draft) {
         var wanted = draft.build().inputTypes();
         for (var routine : ddl.view().routines(draft.name)) {
             if (routine.namespace() == draft.namespace && routine.inputTypes().equals(wanted)) {
@@ -256,7 +256,7 @@ final class CreateRoutine {
                                                     ? "procedure"
                                                     : "function"));
         }
-        var problem = difference(known, draft);
+        var problem = incompatibility(known, draft);
         if (problem != null) {
             throw invalid(problem)
                     .withHint(
@@ -274,7 +274,7 @@ final class CreateRoutine {
 
     /// Returns the error message if the replacement changes something that callers rely on, else
     /// null.
-    private static @Nullable String difference(Routine known, RoutineDraft draft) {
+    private static @Nullable String incompatibility(Routine known, RoutineDraft draft) {
         if (known.returnType() != draft.returnType || known.returnsSet() != draft.returnsSet) {
             return "cannot change return type of existing function";
         }

@@ -21,7 +21,7 @@ final class CreateTable {
     private final GeneratedNames naming;
     private final ColumnDdl columns;
 
-    private final List<KeyConstraintDdl.Wanted> keys = new ArrayList<>();
+    private final List<KeyConstraintDdl.KeySpec> keys = new ArrayList<>();
     private final List<Constraint> checks = new ArrayList<>();
 
     /// A foreign key and its referencing columns.
@@ -36,7 +36,7 @@ final class CreateTable {
     }
 
     void run(CreateStmt statement) {
-        refuse(statement);
+        checkSupported(statement);
         var draft = begin(statement.relation(), statement.ifNotExists());
         if (draft == null) {
             return;
@@ -48,9 +48,9 @@ final class CreateTable {
             switch (element) {
                 case ColumnDef column -> {
                     columns.add(draft, column);
-                    column.constraints().forEach(c -> sort(c, List.of(column.colname())));
+                    column.constraints().forEach(c -> classify(c, List.of(column.colname())));
                 }
-                case Constraint constraint -> sort(constraint, constraint.keys());
+                case Constraint constraint -> classify(constraint, constraint.keys());
                 case TableLikeClause like -> {
                     var copied = new LikeClause(ddl, naming, like);
                     copied.addColumns(draft, columns);
@@ -73,7 +73,7 @@ final class CreateTable {
         likes.forEach(like -> like.addComments(draft));
     }
 
-    private static void refuse(CreateStmt statement) {
+    private static void checkSupported(CreateStmt statement) {
         if (statement.partbound() != null || statement.partspec() != null) {
             throw SqlException.unsupported("partitioning");
         }
@@ -125,13 +125,13 @@ final class CreateTable {
         return draft;
     }
 
-    private void sort(Constraint constraint, List<String> on) {
+    private void classify(Constraint constraint, List<String> on) {
         switch (constraint.contype()) {
             case PRIMARY, UNIQUE -> {
                 if (constraint.indexname() != null) {
                     throw DdlErrors.syntax("USING INDEX is not supported in CREATE TABLE");
                 }
-                keys.add(new KeyConstraintDdl.Wanted(constraint, on));
+                keys.add(new KeyConstraintDdl.KeySpec(constraint, on));
             }
             case CHECK -> checks.add(constraint);
             case FOREIGN -> {

@@ -22,7 +22,7 @@ public final class DdlExecutor {
     }
 
     /// Runs the ON COMMIT actions of temporary tables. Call it before the commit.
-    public static void finish(DdlContext context) {
+    public static void runOnCommitActions(DdlContext context) {
         run(
                 context,
                 ddl -> {
@@ -35,7 +35,7 @@ public final class DdlExecutor {
     ///
     /// @param index the name of the only index to build; null for all
     public static void reindex(Relation table, @Nullable String index, DdlContext context) {
-        if (!Reindex.concerned(table, index, context.env().catalog()).isEmpty()) {
+        if (!Reindex.needingRebuild(table, index, context.env().catalog()).isEmpty()) {
             run(
                     context,
                     ddl -> {

@@ -43,15 +43,15 @@ final class DdlPermissions {
     }
 
     /// Returns whether the current role has all privileges of `role`.
-    boolean isMemberOf(int role) {
-        return user.isSuperuser() || user.oid() == role || rights(user).hasPrivilegesOf(role);
+    boolean hasPrivilegesOf(int role) {
+        return user.isSuperuser() || user.oid() == role || privileges(user).hasPrivilegesOf(role);
     }
 
-    RolePrivileges rights() {
-        return rights(user);
+    RolePrivileges privileges() {
+        return privileges(user);
     }
 
-    private RolePrivileges rights(Role role) {
+    private RolePrivileges privileges(Role role) {
         return new RolePrivileges(ddl.view(), role);
     }
 
@@ -59,13 +59,13 @@ final class DdlPermissions {
         return new SqlException(SqlState.INSUFFICIENT_PRIVILEGE, message);
     }
 
-    void checkOwner(DdlStatement.Found found) {
+    void checkOwner(DdlStatement.Resolved found) {
         checkOwner(found, kind(found.kind()));
     }
 
     /// @param kind the kind of object, for the error message
-    void checkOwner(DdlStatement.Found found, String kind) {
-        if (!isMemberOf(found.relation().owner())) {
+    void checkOwner(DdlStatement.Resolved found, String kind) {
+        if (!hasPrivilegesOf(found.relation().owner())) {
             throw denied("must be owner of " + kind + " " + found.name());
         }
     }
@@ -85,27 +85,27 @@ final class DdlPermissions {
     }
 
     void checkTypeOwner(int type, int owner) {
-        if (!isMemberOf(owner)) {
+        if (!hasPrivilegesOf(owner)) {
             var node = new ObjectAddress(BuiltInObjects.CLASS_TYPE, type, 0);
             throw denied("must be owner of " + new ObjectDescriptions(ddl.view()).of(node));
         }
     }
 
     void checkOwner(Namespace namespace) {
-        if (!isMemberOf(namespace.owner())) {
+        if (!hasPrivilegesOf(namespace.owner())) {
             throw denied("must be owner of schema " + namespace.name());
         }
     }
 
     void checkOwner(Routine routine) {
-        if (!isMemberOf(routine.owner())) {
+        if (!hasPrivilegesOf(routine.owner())) {
             var kind = routine.kind() == RoutineKind.PROCEDURE ? "procedure " : "function ";
             throw denied("must be owner of " + kind + routine.name());
         }
     }
 
     void checkOwner(Extension extension) {
-        if (!isMemberOf(extension.owner())) {
+        if (!hasPrivilegesOf(extension.owner())) {
             throw denied("must be owner of extension " + extension.name());
         }
     }
@@ -117,7 +117,7 @@ final class DdlPermissions {
     }
 
     void checkDatabaseOwner() {
-        if (!isMemberOf(BuiltInObjects.SUPERUSER)) {
+        if (!hasPrivilegesOf(BuiltInObjects.SUPERUSER)) {
             throw denied("must be owner of database " + BuiltInObjects.DATABASE_NAME);
         }
     }
@@ -125,7 +125,7 @@ final class DdlPermissions {
     /// Returns whether the current role owns the schema, and so may drop anything in it.
     boolean ownsSchema(int namespace) {
         var known = ddl.view().namespace(namespace);
-        return known != null && isMemberOf(known.owner());
+        return known != null && hasPrivilegesOf(known.owner());
     }
 
     void checkCreate(int namespace) {
@@ -140,13 +140,14 @@ final class DdlPermissions {
         }
         var known = ddl.view().namespace(namespace);
         if (known != null
-                && !rights(role).has(RolePrivileges.schema(known), AclPrivilege.CREATE, false)) {
+                && !privileges(role)
+                        .has(RolePrivileges.schema(known), AclPrivilege.CREATE, false)) {
             throw denied("permission denied for schema " + known.name());
         }
     }
 
     void checkTemporary() {
-        if (!rights(user).has(RolePrivileges.DATABASE, AclPrivilege.TEMPORARY, false)) {
+        if (!privileges(user).has(RolePrivileges.DATABASE, AclPrivilege.TEMPORARY, false)) {
             throw denied(
                     "permission denied to create temporary tables in database \""
                             + BuiltInObjects.DATABASE_NAME
@@ -159,7 +160,7 @@ final class DdlPermissions {
         var known = ddl.view().type(oid);
         var type = ddl.view().userType(known != null && known.isArray() ? known.element() : oid);
         if (type != null
-                && !rights(user).has(RolePrivileges.type(type), AclPrivilege.USAGE, false)) {
+                && !privileges(user).has(RolePrivileges.type(type), AclPrivilege.USAGE, false)) {
             throw denied("permission denied for type " + type.name());
         }
     }
@@ -185,11 +186,11 @@ final class DdlPermissions {
     }
 
     private boolean createsInDatabase() {
-        return rights(user).has(RolePrivileges.DATABASE, AclPrivilege.CREATE, false);
+        return privileges(user).has(RolePrivileges.DATABASE, AclPrivilege.CREATE, false);
     }
 
     void checkMember(int role) {
-        if (!rights(user).canSetRole(role)) {
+        if (!privileges(user).canSetRole(role)) {
             throw denied("must be member of role \"" + role(ddl, role).name() + "\"");
         }
     }
@@ -215,7 +216,7 @@ final class DdlPermissions {
 
     /// Checks the REFERENCES privilege on these columns.
     void checkReferences(Relation table, List<Relation.Column> columns) {
-        var rights = rights(user);
+        var rights = privileges(user);
         if (columns.stream()
                 .anyMatch(column ->
                         !rights.has(

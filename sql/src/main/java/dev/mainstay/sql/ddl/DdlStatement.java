@@ -95,7 +95,7 @@ final class DdlStatement {
         return context.rewrite();
     }
 
-    TableRewrite.Context work() {
+    TableRewrite.Context rewriteContext() {
         return new TableRewrite.Context(context.transaction(), view(), context.env());
     }
 
@@ -118,7 +118,7 @@ final class DdlStatement {
     }
 
     void notice(SqlState state, String message) {
-        tell(new Notice(Notice.Severity.NOTICE, new SqlException(state, message)));
+        queueNotice(new Notice(Notice.Severity.NOTICE, new SqlException(state, message)));
     }
 
     List<String> memberNames() {
@@ -126,7 +126,7 @@ final class DdlStatement {
     }
 
     /// Queues a notice until the statement ends, because the statement may restart.
-    void tell(Notice notice) {
+    void queueNotice(Notice notice) {
         notices.add(notice);
     }
 
@@ -140,7 +140,7 @@ final class DdlStatement {
     }
 
     void warn(SqlState state, String message) {
-        tell(Notice.warning(state, message));
+        queueNotice(Notice.warning(state, message));
     }
 
     DdlPermissions permissions() {
@@ -268,7 +268,7 @@ final class DdlStatement {
     }
 
     /// The result of a name look-up: a relation, or an index with its table.
-    record Found(Relation relation, Relation.@Nullable Index index) {
+    record Resolved(Relation relation, Relation.@Nullable Index index) {
 
         String name() {
             return index == null ? relation.name() : index.name();
@@ -279,7 +279,7 @@ final class DdlStatement {
         }
     }
 
-    @Nullable Found find(@Nullable String schema, String name) {
+    @Nullable Resolved find(@Nullable String schema, String name) {
         if (schema != null) {
             var namespace = view().namespace(schema);
             if (namespace == null) {
@@ -297,16 +297,16 @@ final class DdlStatement {
         return null;
     }
 
-    private @Nullable Found find(int namespace, String name) {
+    private @Nullable Resolved find(int namespace, String name) {
         var relation = view().relation(namespace, name);
         if (relation != null) {
-            return new Found(relation, null);
+            return new Resolved(relation, null);
         }
         var table = view().tableOfIndex(namespace, name);
         if (table != null) {
             for (var index : table.indexes()) {
                 if (index.name().equals(name)) {
-                    return new Found(table, index);
+                    return new Resolved(table, index);
                 }
             }
         }
@@ -314,7 +314,7 @@ final class DdlStatement {
     }
 
     /// Looks up a relation or index, or throws 42P01 or 3F000.
-    Found get(RangeVar name) {
+    Resolved get(RangeVar name) {
         checkDatabase(name);
         var schema = name.schemaname();
         var found = find(schema, name.relname());

@@ -55,9 +55,9 @@ final class DomainDdl {
                     ColumnDdl.collation(
                             ddl, base.type(), collate.collname(), collate.location() + 1);
         }
-        var said = new Said();
+        var declared = new Declared();
         for (var constraint : statement.constraints()) {
-            said(said, constraint, name, namespace, base);
+            readConstraint(declared, constraint, name, namespace, base);
         }
         int array = ddl.newOid();
         store(
@@ -73,9 +73,9 @@ final class DomainDdl {
                         base.typmod(),
                         written.arrayBounds().size(),
                         collation,
-                        said.isNotNull,
-                        said.defaultText,
-                        said.checks,
+                        declared.isNotNull,
+                        declared.defaultText,
+                        declared.checks,
                         List.of()));
     }
 
@@ -85,37 +85,38 @@ final class DomainDdl {
             ddl.put(domain);
             return;
         }
-        var words = new DomainTextRewrite(domain, new Analyzer(ddl.analyzer()));
-        ddl.put(domain.withReferences(words.references(domain, ddl.view())));
+        var rewrite = new DomainTextRewrite(domain, new Analyzer(ddl.analyzer()));
+        ddl.put(domain.withReferences(rewrite.references(domain, ddl.view())));
     }
 
     /// The constraints of a domain definition.
-    private static final class Said {
+    private static final class Declared {
         boolean isNotNull;
         @Nullable String defaultText;
         final List<Check> checks = new ArrayList<>();
     }
 
-    private void said(
-            Said said,
+    private void readConstraint(
+            Declared declared,
             Constraint constraint,
             String name,
             int namespace,
             TypeResolver.Resolved base) {
         switch (constraint.contype()) {
-            case NOTNULL -> said.isNotNull = true;
+            case NOTNULL -> declared.isNotNull = true;
             case NULL -> {
-                if (said.isNotNull) {
+                if (declared.isNotNull) {
                     throw DdlErrors.syntax("conflicting NULL/NOT NULL constraints");
                 }
             }
             case DEFAULT -> {
-                if (said.defaultText != null) {
+                if (declared.defaultText != null) {
                     throw DdlErrors.syntax("multiple default expressions");
                 }
-                said.defaultText = defaultOf(constraint, name, base.type(), base.typmod());
+                declared.defaultText = defaultOf(constraint, name, base.type(), base.typmod());
             }
-            case CHECK -> said.checks.add(check(constraint, name, namespace, base, said.checks));
+            case CHECK ->
+                    declared.checks.add(check(constraint, name, namespace, base, declared.checks));
             case PRIMARY -> throw impossible("primary key");
             case UNIQUE -> throw impossible("unique");
             case EXCLUSION -> throw impossible("exclusion");
@@ -309,7 +310,7 @@ final class DomainDdl {
         var users = new RowTypeUsers(ddl, domain.oid());
         for (var relation : catalog.relations()) {
             for (var column : relation.columns()) {
-                if (relation.storage() != 0 && users.isOne(column)) {
+                if (relation.storage() != 0 && users.isUsedBy(column)) {
                     throw SqlException.unsupported(
                             "ALTER DOMAIN … " + what + " on a domain that tables use");
                 }

@@ -36,7 +36,7 @@ final class DropOwned {
     void run(DropOwnedStmt statement) {
         for (var spec : statement.roles()) {
             int role = ddl.role(spec);
-            if (!ddl.permissions().isMemberOf(role)) {
+            if (!ddl.permissions().hasPrivilegesOf(role)) {
                 throw DdlPermissions.denied("permission denied to drop objects");
             }
             if (Integer.compareUnsigned(role, CatalogKeys.FIRST_OID) < 0) {
@@ -96,9 +96,12 @@ final class DropOwned {
             // The privileges that these roles have granted to others are revoked too.
             left =
                     new GrantList(
-                                    left(new GrantList(grants.list(), owner).adopted().grants()),
+                                    left(
+                                            new GrantList(grants.list(), owner)
+                                                    .withOrphansAdopted()
+                                                    .grants()),
                                     owner)
-                            .supported()
+                            .withoutUnsupported()
                             .grants();
         }
         if (left.isEmpty() && grants.column() != 0) {

@@ -45,7 +45,7 @@ final class DropPlan {
     }
 
     /// Returns the targets and everything that is dropped with them, dependents first.
-    List<ObjectAddress> of(List<ObjectAddress> wanted) {
+    List<ObjectAddress> collect(List<ObjectAddress> wanted) {
         targets.addAll(wanted);
         wanted.forEach(this::checkIsWhole);
         for (var target : wanted) {
@@ -57,7 +57,7 @@ final class DropPlan {
 
     /// Reports the dependents that [#collect] has found: as a notice with CASCADE, or as error
     /// 2BP01 with RESTRICT.
-    void report(List<ObjectAddress> wanted, DropBehavior behavior, NoticeTo notices) {
+    void report(List<ObjectAddress> wanted, DropBehavior behavior, NoticeSink notices) {
         var reported = new ArrayList<Edge>();
         for (var edge : found.values()) {
             if (edge != null
@@ -68,9 +68,9 @@ final class DropPlan {
         }
         if (!reported.isEmpty()) {
             if (behavior == DropBehavior.RESTRICT) {
-                throw refusal(wanted, reported);
+                throw dependentsExist(wanted, reported);
             }
-            tell(reported, notices);
+            reportCascade(reported, notices);
         }
     }
 
@@ -87,8 +87,8 @@ final class DropPlan {
 
     /// Receives notices.
     @FunctionalInterface
-    interface NoticeTo {
-        void tell(String message, @Nullable String detail);
+    interface NoticeSink {
+        void send(String message, @Nullable String detail);
     }
 
     /// Refuses to drop an internal part of another object by itself.
@@ -142,19 +142,19 @@ final class DropPlan {
     private void follow(Edge edge, ObjectAddress by) {
         var dependent = edge.dependent();
         var owner = owners.get(dependent);
-        if (owner != null && !owner.equals(edge) && !isGoing(owner.on())) {
+        if (owner != null && !owner.equals(edge) && !isBeingDropped(owner.on())) {
             visit(owner.on(), new Edge(owner.on(), by, edge.type()));
         } else {
             visit(dependent, new Edge(dependent, by, edge.type()));
         }
     }
 
-    private boolean isGoing(ObjectAddress node) {
+    private boolean isBeingDropped(ObjectAddress node) {
         return found.containsKey(node)
                 || found.containsKey(new ObjectAddress(node.catalog(), node.object(), 0));
     }
 
-    private SqlException refusal(List<ObjectAddress> wanted, List<Edge> reported) {
+    private SqlException dependentsExist(List<ObjectAddress> wanted, List<Edge> reported) {
         var message =
                 wanted.size() == 1
                         ? "cannot drop %s because other objects depend on it"
@@ -171,13 +171,13 @@ final class DropPlan {
                 .withHint("Use DROP ... CASCADE to drop the dependent objects too.");
     }
 
-    private void tell(List<Edge> reported, NoticeTo notices) {
+    private void reportCascade(List<Edge> reported, NoticeSink notices) {
         if (reported.size() == 1) {
-            notices.tell(
+            notices.send(
                     "drop cascades to " + descriptions.of(reported.getFirst().dependent()), null);
             return;
         }
-        notices.tell(
+        notices.send(
                 "drop cascades to " + reported.size() + " other objects",
                 lines(reported, edge -> "drop cascades to " + descriptions.of(edge.dependent())));
     }

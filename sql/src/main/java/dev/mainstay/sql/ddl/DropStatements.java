@@ -121,7 +121,7 @@ final class DropStatements {
             throw DdlErrors.wrongKind(found.name(), RelationKinds.article(type))
                     .withHint(
                             "Use DROP "
-                                    + words(found.kind())
+                                    + keyword(found.kind())
                                     + " to remove "
                                     + article(found.kind())
                                     + ".");
@@ -135,7 +135,7 @@ final class DropStatements {
         return ObjectDependencies.relation(oid, 0);
     }
 
-    private static String words(RelationKind kind) {
+    private static String keyword(RelationKind kind) {
         return switch (kind) {
             case VIEW -> "VIEW";
             case MATERIALIZED_VIEW -> "MATERIALIZED VIEW";
@@ -147,7 +147,7 @@ final class DropStatements {
     }
 
     private static String article(RelationKind kind) {
-        var words = words(kind).toLowerCase(Locale.ROOT);
+        var words = keyword(kind).toLowerCase(Locale.ROOT);
         return (kind == RelationKind.INDEX ? "an " : "a ") + words;
     }
 

@@ -126,7 +126,7 @@ final class ForeignKeyDdl {
         return parent;
     }
 
-    private static SqlException notATable(DdlStatement.Found found) {
+    private static SqlException notATable(DdlStatement.Resolved found) {
         return switch (found.kind()) {
             case INDEX ->
                     new SqlException(

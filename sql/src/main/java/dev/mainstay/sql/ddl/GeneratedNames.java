@@ -20,14 +20,14 @@ final class GeneratedNames {
     private final DdlStatement ddl;
 
     /// The names that the statement has already used in this schema.
-    private final Set<String> given = new HashSet<>();
+    private final Set<String> reserved = new HashSet<>();
 
     GeneratedNames(DdlStatement ddl) {
         this.ddl = ddl;
     }
 
-    void give(String name) {
-        given.add(name);
+    void reserve(String name) {
+        reserved.add(name);
     }
 
     /// Returns a free name for a sequence or an index.
@@ -39,12 +39,12 @@ final class GeneratedNames {
             String label,
             int namespace,
             boolean isConstraint) {
-        return free(
+        return firstFree(
                 table,
                 column,
                 label,
                 name ->
-                        given.contains(name)
+                        reserved.contains(name)
                                 || ddl.view().relation(namespace, name) != null
                                 || ddl.view().tableOfIndex(namespace, name) != null
                                 || (isConstraint && hasConstraint(namespace, name)));
@@ -56,12 +56,12 @@ final class GeneratedNames {
             String label,
             int namespace,
             Collection<String> others) {
-        return free(
+        return firstFree(
                 table,
                 column,
                 label,
                 name ->
-                        given.contains(name)
+                        reserved.contains(name)
                                 || others.contains(name)
                                 || hasConstraint(namespace, name));
     }
@@ -70,12 +70,12 @@ final class GeneratedNames {
         boolean isTaken(String name);
     }
 
-    private String free(String first, @Nullable String second, String label, Taken taken) {
+    private String firstFree(String first, @Nullable String second, String label, Taken taken) {
         var name = join(first, second, label);
         for (int pass = 1; taken.isTaken(name); pass++) {
             name = join(first, second, label + pass);
         }
-        given.add(name);
+        reserved.add(name);
         return name;
     }
 

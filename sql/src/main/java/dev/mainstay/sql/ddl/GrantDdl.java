@@ -65,7 +65,7 @@ final class GrantDdl {
             if (statement.targtype() == GrantTargetType.ALL_IN_SCHEMA) {
                 int namespace = ddl.namespace(object.names().getFirst());
                 for (var routine : ddl.view().routines()) {
-                    if (routine.namespace() == namespace && isMeant(statement, routine)) {
+                    if (routine.namespace() == namespace && matchesKind(statement, routine)) {
                         targets.add(RolePrivileges.routine(routine));
                     }
                 }
@@ -90,7 +90,7 @@ final class GrantDdl {
         return targets;
     }
 
-    private static boolean isMeant(GrantStmt statement, Routine routine) {
+    private static boolean matchesKind(GrantStmt statement, Routine routine) {
         return switch (statement.objtype()) {
             case FUNCTION -> routine.kind() == RoutineKind.FUNCTION;
             case PROCEDURE -> routine.kind() == RoutineKind.PROCEDURE;
@@ -192,10 +192,10 @@ final class GrantDdl {
 
     private void change(GrantStmt statement, Target target, String wanted) {
         var name = name(target);
-        var rights = ddl.permissions().rights();
-        var grantor = rights.grantor(target, wanted);
+        var privileges = ddl.permissions().privileges();
+        var grantor = privileges.grantor(target, wanted);
         var letters = grantor.privileges();
-        if (letters.isEmpty() && !rights.hasAny(target)) {
+        if (letters.isEmpty() && !privileges.hasAny(target)) {
             throw DdlPermissions.denied("permission denied for " + name);
         }
         // With ALL, it is no cause for a warning that only some privileges can be granted.
@@ -217,11 +217,13 @@ final class GrantDdl {
     }
 
     private void store(GrantStmt statement, Target target, RolePrivileges.Grantor grantor) {
-        var rights = ddl.permissions().rights();
-        var ofTable = target.column() == 0 ? List.<Grant>of() : rights.grants(target.whole());
-        var before = new GrantList(rights.grants(target), target.owner(), ofTable).adopted();
+        var privileges = ddl.permissions().privileges();
+        var ofTable = target.column() == 0 ? List.<Grant>of() : privileges.grants(target.whole());
+        var before =
+                new GrantList(privileges.grants(target), target.owner(), ofTable)
+                        .withOrphansAdopted();
         var changed = changed(statement, before, grantor);
-        var supported = changed.supported();
+        var supported = changed.withoutUnsupported();
         if (!statement.isGrant() && !supported.equals(changed)) {
             if (statement.behavior() != DropBehavior.CASCADE) {
                 throw new SqlException(
@@ -304,7 +306,7 @@ final class GrantDdl {
                         SqlState.INVALID_GRANT_OPERATION,
                         "grant options can only be granted to roles");
             }
-            if (list.isCircle(grant)) {
+            if (list.isCircular(grant)) {
                 throw new SqlException(
                         SqlState.INVALID_GRANT_OPERATION,
                         "grant options cannot be granted back to your own grantor");

@@ -70,7 +70,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     }
 
     /// Removes the privileges whose grantor no longer has the grant option.
-    GrantList supported() {
+    GrantList withoutUnsupported() {
         var options = options();
         return changed(grant ->
                 less(
@@ -81,7 +81,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
 
     /// Makes the owner the grantor of grants that derive from nobody. Earlier builds kept a former
     /// owner as the grantor.
-    GrantList adopted() {
+    GrantList withOrphansAdopted() {
         var options = options();
         return changed(grant ->
                 options(options, grant.grantor()).isEmpty()
@@ -90,7 +90,7 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     }
 
     /// Returns whether the grantor has some of these grant options only through the grantee.
-    boolean isCircle(Grant more) {
+    boolean isCircular(Grant more) {
         var others =
                 changed(grant ->
                         grant.grantee() == more.grantee()
@@ -126,9 +126,9 @@ record GrantList(List<Grant> grants, int owner, List<Grant> ofTable) {
     }
 
     /// Transfers the ACL to a new owner, who replaces the old one as grantee and as grantor.
-    GrantList handedTo(int next) {
+    GrantList withOwner(int next) {
         var handed =
-                adopted()
+                withOrphansAdopted()
                         .changed(grant ->
                                 new Grant(
                                         grant.grantee() == owner ? next : grant.grantee(),

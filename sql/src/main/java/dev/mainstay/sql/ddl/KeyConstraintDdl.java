@@ -24,13 +24,13 @@ final class KeyConstraintDdl {
 
     /// @param columns the key's columns: those that the constraint names, or the column that it is
     ///   written on
-    record Wanted(Constraint constraint, List<String> columns) {
+    record KeySpec(Constraint constraint, List<String> columns) {
 
         boolean isPrimary() {
             return constraint.contype() == ConstrType.PRIMARY;
         }
 
-        boolean isSame(Wanted other) {
+        boolean isSame(KeySpec other) {
             var mine = constraint.attributes();
             var others = other.constraint.attributes();
             return columns.equals(other.columns)
@@ -42,8 +42,8 @@ final class KeyConstraintDdl {
     }
 
     /// Adds all keys of a new table, the primary key first. Equal keys are added once.
-    void add(RelationDraft table, List<Wanted> wanted) {
-        var kept = new ArrayList<Wanted>();
+    void add(RelationDraft table, List<KeySpec> wanted) {
+        var kept = new ArrayList<KeySpec>();
         for (var key : wanted) {
             check(table, key);
             if (key.isPrimary()) {
@@ -64,7 +64,7 @@ final class KeyConstraintDdl {
                 if (key.isSame(other) && !haveNames) {
                     kept.remove(j);
                     if (key.constraint.conname() == null && other.constraint.conname() != null) {
-                        key = new Wanted(named(key.constraint, other.constraint), key.columns);
+                        key = new KeySpec(named(key.constraint, other.constraint), key.columns);
                     }
                 }
             }
@@ -98,7 +98,7 @@ final class KeyConstraintDdl {
                 .at(constraint.location() + 1);
     }
 
-    private static void check(RelationDraft table, Wanted key) {
+    private static void check(RelationDraft table, KeySpec key) {
         var seen = new ArrayList<String>();
         for (var name : key.columns) {
             if (table.column(name) == null) {
@@ -121,8 +121,8 @@ final class KeyConstraintDdl {
     }
 
     /// Adds a key to an existing table. Returns its index, which the caller must fill.
-    Index addLater(RelationDraft table, Constraint constraint) {
-        var key = new Wanted(constraint, constraint.keys());
+    Index addToExisting(RelationDraft table, Constraint constraint) {
+        var key = new KeySpec(constraint, constraint.keys());
         if (key.isPrimary()) {
             for (var name : key.columns) {
                 if (table.column(name) == null) {
@@ -142,7 +142,7 @@ final class KeyConstraintDdl {
         return table.indexes.stream().anyMatch(Index::isPrimary);
     }
 
-    private Index create(RelationDraft table, Wanted key) {
+    private Index create(RelationDraft table, KeySpec key) {
         var constraint = key.constraint;
         var parts = new ArrayList<Part>();
         for (var name : key.columns) {
@@ -195,7 +195,7 @@ final class KeyConstraintDdl {
         return column;
     }
 
-    private String name(RelationDraft table, Wanted key) {
+    private String name(RelationDraft table, KeySpec key) {
         var given = key.constraint.conname();
         if (given == null) {
             return key.isPrimary()
@@ -216,7 +216,7 @@ final class KeyConstraintDdl {
                                 .formatted(given, table.name));
             }
         }
-        naming.give(given);
+        naming.reserve(given);
         return given;
     }
 }

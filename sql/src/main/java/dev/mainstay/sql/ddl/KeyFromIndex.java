@@ -39,14 +39,14 @@ final class KeyFromIndex {
         changed.isPrimary = isPrimary;
         changed.isDeferrable = constraint.attributes().deferrable();
         // The entries of a deferrable key are encoded differently.
-        table.isRebuilt |= changed.isDeferrable;
+        table.needsRewrite |= changed.isDeferrable;
         var key = changed.build();
         draft.add(key);
         if (isPrimary) {
             for (var part : key.parts()) {
                 table.setNotNull(draft.columns.get(part.column() - 1));
             }
-            table.isRebuilt = true;
+            table.needsRewrite = true;
         }
         var added =
                 new ConstraintDraft(

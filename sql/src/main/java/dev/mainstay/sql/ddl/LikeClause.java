@@ -61,7 +61,7 @@ final class LikeClause {
         return clause.options().contains(option);
     }
 
-    void addColumns(RelationDraft table, ColumnDdl maker) {
+    void addColumns(RelationDraft table, ColumnDdl columnDdl) {
         for (var column : source.columns()) {
             if (column.isDropped()) {
                 continue;
@@ -73,11 +73,11 @@ final class LikeClause {
             }
             int number = table.columns.size() + 1;
             columns.put(column.number(), number);
-            table.columns.add(copy(table, column, number, maker));
+            table.columns.add(copy(table, column, number, columnDdl));
         }
     }
 
-    private Column copy(RelationDraft table, Column column, int number, ColumnDdl maker) {
+    private Column copy(RelationDraft table, Column column, int number, ColumnDdl columnDdl) {
         var copy = new ColumnDraft(number, column.name(), column.type());
         copy.typmod = column.typmod();
         copy.isNotNull = column.isNotNull();
@@ -93,7 +93,7 @@ final class LikeClause {
         copy.settings = Map.copyOf(settings);
         if (column.identity() != IdentityKind.NONE && has(LikeOption.IDENTITY)) {
             copy.identity = column.identity();
-            maker.sequences.add(identity(table, column, number));
+            columnDdl.sequences.add(identity(table, column, number));
         }
         boolean hasDefault =
                 column.defaultText() != null
@@ -168,7 +168,8 @@ final class LikeClause {
                     "check constraint \"" + check.name() + "\" already exists");
         }
         var text = String.valueOf(check.expression());
-        var stored = new StoredSqlWriter(ddl).again(text, table.build(), DdlExpressionKind.CHECK);
+        var stored =
+                new StoredSqlWriter(ddl).reanalyze(text, table.build(), DdlExpressionKind.CHECK);
         int oid = ddl.newOid();
         copies.put(check.oid(), oid);
         var copy = new ConstraintDraft(oid, check.name(), ConstraintKind.CHECK);

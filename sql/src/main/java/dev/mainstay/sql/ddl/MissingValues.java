@@ -26,7 +26,7 @@ final class MissingValues {
         for (var table : ddl.view().relations()) {
             for (var column : table.columns()) {
                 var text = column.missing();
-                if (text != null && users.isOne(column)) {
+                if (text != null && users.isUsedBy(column)) {
                     var codec = codec(column);
                     var stored = codec.store(codec.parse(text, -1, Formats.DEFAULT));
                     values.add(new Missing(table.oid(), column.number(), stored));
@@ -38,12 +38,12 @@ final class MissingValues {
     /// Writes the enums within a column's type again, unchanged, when the column gets a missing
     /// value. A concurrent rename of a label then conflicts with this transaction, whichever
     /// commits first.
-    static void claimLabels(DdlStatement ddl, Column column) {
+    static void touchEnums(DdlStatement ddl, Column column) {
         var enums = new TreeMap<Integer, UserType>();
         for (var object : ddl.editor.objects()) {
             if (object instanceof UserType type
                     && type.kind() == TypeKind.ENUM
-                    && new RowTypeUsers(ddl, type.oid()).isOne(column)) {
+                    && new RowTypeUsers(ddl, type.oid()).isUsedBy(column)) {
                 enums.put(type.oid(), type);
             }
         }

@@ -15,7 +15,7 @@ final class NameAvailability {
 
     /// Returns false if the name is free. If a relation or index has it, returns true with
     /// `ifNotExists`, and otherwise throws 42P07.
-    boolean exists(int namespace, String name, boolean isFine) {
+    boolean exists(int namespace, String name, boolean ifNotExists) {
         boolean isTaken =
                 ddl.view().relation(namespace, name) != null
                         || ddl.view().tableOfIndex(namespace, name) != null
@@ -23,7 +23,7 @@ final class NameAvailability {
         if (!isTaken) {
             return false;
         }
-        if (!isFine) {
+        if (!ifNotExists) {
             throw DdlErrors.relationExists(name);
         }
         ddl.notice(SqlState.DUPLICATE_TABLE, "relation \"" + name + "\" already exists, skipping");

@@ -51,10 +51,10 @@ final class ObjectRemoval {
             return;
         }
         var plan = new DropPlan(ddl.view());
-        var nodes = plan.of(targets);
+        var nodes = plan.collect(targets);
         // Lock before refusing, since a lock's owner may yet drop what is in the way.
         var checkUnused = lock(targets, nodes);
-        plan.report(targets, behavior, this::tell);
+        plan.report(targets, behavior, this::send);
         checkUnused.run();
         var views = viewsOfNarrowedTables(targets, nodes);
         for (var node : nodes) {
@@ -73,7 +73,7 @@ final class ObjectRemoval {
         nodes.stream()
                 .filter(node -> node.catalog() == BuiltInObjects.CLASS_TYPE)
                 .forEach(this::drop);
-        forgetNotes(nodes);
+        dropAttachments(nodes);
     }
 
     /// Prepares to rewrite the views over tables that lose a column by CASCADE. ALTER TABLE … DROP
@@ -101,9 +101,9 @@ final class ObjectRemoval {
         }
     }
 
-    private void tell(String message, @Nullable String detail) {
+    private void send(String message, @Nullable String detail) {
         var body = new SqlException(SqlState.SUCCESSFUL_COMPLETION, message);
-        ddl.tell(
+        ddl.queueNotice(
                 new Notice(
                         Notice.Severity.NOTICE, detail == null ? body : body.withDetail(detail)));
     }
@@ -246,11 +246,11 @@ final class ObjectRemoval {
         changed.remove(oid);
         ddl.drop(relation);
         if (relation.storage() != 0) {
-            ddl.rewrite().discard(ddl.work(), relation.storage());
+            ddl.rewrite().discard(ddl.rewriteContext(), relation.storage());
         }
         for (var index : relation.indexes()) {
             if (!index.holdsRows()) {
-                ddl.rewrite().discard(ddl.work(), index.storage());
+                ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
             }
         }
     }
@@ -271,7 +271,7 @@ final class ObjectRemoval {
                 draft.indexes.remove(index);
                 draft.refer(oid, List.of());
                 if (!index.holdsRows()) {
-                    ddl.rewrite().discard(ddl.work(), index.storage());
+                    ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
                 }
             }
         }
@@ -355,7 +355,7 @@ final class ObjectRemoval {
     }
 
     /// Drops the comments, grants and statistics of the dropped objects.
-    private void forgetNotes(List<ObjectAddress> nodes) {
+    private void dropAttachments(List<ObjectAddress> nodes) {
         var gone = Set.copyOf(nodes);
         for (var object : List.copyOf(ddl.view().objects())) {
             var about =

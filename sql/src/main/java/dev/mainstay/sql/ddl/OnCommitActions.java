@@ -18,11 +18,11 @@ final class OnCommitActions {
     private static final int FEW = 1_000;
 
     private final DdlStatement ddl;
-    private final Map<Integer, Boolean> endings;
+    private final Map<Integer, Boolean> actions;
 
     OnCommitActions(DdlStatement ddl) {
         this.ddl = ddl;
-        this.endings = ddl.context.catalog().onCommitActions();
+        this.actions = ddl.context.catalog().onCommitActions();
     }
 
     void remember(RelationDraft table, OnCommitAction action) {
@@ -33,7 +33,7 @@ final class OnCommitActions {
             throw DdlErrors.invalidTable("ON COMMIT can only be used on temporary tables");
         }
         if (action != OnCommitAction.PRESERVE_ROWS) {
-            endings.put(table.oid, action == OnCommitAction.DROP);
+            actions.put(table.oid, action == OnCommitAction.DROP);
         }
     }
 
@@ -41,11 +41,11 @@ final class OnCommitActions {
     void run() {
         var dropped = new ArrayList<ObjectAddress>();
         var emptied = new ArrayList<Relation>();
-        for (var ending : Map.copyOf(endings).entrySet()) {
-            var table = ddl.view().relation(ending.getKey());
+        for (var entry : Map.copyOf(actions).entrySet()) {
+            var table = ddl.view().relation(entry.getKey());
             if (table == null) {
-                endings.remove(ending.getKey());
-            } else if (ending.getValue()) {
+                actions.remove(entry.getKey());
+            } else if (entry.getValue()) {
                 dropped.add(ObjectDependencies.relation(table.oid(), 0));
             } else {
                 emptied.add(table);
@@ -77,13 +77,13 @@ final class OnCommitActions {
     /// Empties a table. Few rows are deleted one by one, because a new storage number is a catalog
     /// change that all sessions notice.
     private void empty(Relation table) {
-        if (!ddl.rewrite().clear(ddl.work(), table.storage(), FEW)) {
+        if (!ddl.rewrite().clear(ddl.rewriteContext(), table.storage(), FEW)) {
             new TableRebuild(ddl).empty(table, new RelationDraft(table));
             return;
         }
         for (var index : table.indexes()) {
             if (!index.holdsRows()) {
-                ddl.rewrite().clear(ddl.work(), index.storage(), FEW);
+                ddl.rewrite().clear(ddl.rewriteContext(), index.storage(), FEW);
             }
         }
     }

@@ -36,11 +36,11 @@ final class OwnerGrants {
         if (former == null) {
             applyDefaults(target, namespace(object));
         } else if (former.owner() != target.owner()) {
-            var ofTable = handOver(former, 0, target.owner(), List.of());
+            var ofTable = transfer(former, 0, target.owner(), List.of());
             if (object instanceof Relation table) {
                 table.columns()
                         .forEach(column ->
-                                handOver(former, column.number(), target.owner(), ofTable));
+                                transfer(former, column.number(), target.owner(), ofTable));
             }
         }
     }
@@ -67,13 +67,13 @@ final class OwnerGrants {
     }
 
     /// Transfers an ACL to a new owner, and returns the previous grants.
-    private List<Grant> handOver(
+    private List<Grant> transfer(
             RolePrivileges.Target former, int column, int owner, List<Grant> ofTable) {
         var none = new Grants(former.catalog(), former.object(), column, List.of());
         if (!(ddl.editor.current(none) instanceof Grants known)) {
             return List.of();
         }
-        var handed = new GrantList(known.list(), former.owner(), ofTable).handedTo(owner);
+        var handed = new GrantList(known.list(), former.owner(), ofTable).withOwner(owner);
         ddl.put(new Grants(known.catalog(), known.object(), column, handed.grants()));
         return known.list();
     }

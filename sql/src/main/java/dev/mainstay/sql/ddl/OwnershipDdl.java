@@ -32,7 +32,7 @@ final class OwnershipDdl {
     }
 
     /// Describes what a role owns and what it was granted, oldest objects first.
-    List<String> of(int role) {
+    List<String> describeDependents(int role) {
         var owned = new TreeMap<Long, String>();
         var defaults = new ArrayList<String>();
         for (var object : ddl.view().objects()) {
@@ -56,9 +56,10 @@ final class OwnershipDdl {
                                 owned,
                                 "privileges for ",
                                 new ObjectAddress(g.catalog(), g.object(), g.column()));
-                case DefaultGrants d when d.role() == role -> defaults.add("owner of " + words(d));
+                case DefaultGrants d when d.role() == role ->
+                        defaults.add("owner of " + describe(d));
                 case DefaultGrants d when d.list().stream().anyMatch(x -> x.grantee() == role) ->
-                        defaults.add("privileges for " + words(d));
+                        defaults.add("privileges for " + describe(d));
                 default -> {}
             }
         }
@@ -73,12 +74,12 @@ final class OwnershipDdl {
                 relation != null && relation.kind() == RelationKind.COMPOSITE_TYPE
                         ? new ObjectAddress(BuiltInObjects.CLASS_TYPE, relation.rowType(), 0)
                         : node;
-        var words = how + new ObjectDescriptions(ddl.view()).of(shown);
+        var line = how + new ObjectDescriptions(ddl.view()).of(shown);
         long key = Integer.toUnsignedLong(node.object()) << 16 | node.column();
-        owned.merge(key, words, (a, b) -> a.startsWith("owner") ? a : b);
+        owned.merge(key, line, (a, b) -> a.startsWith("owner") ? a : b);
     }
 
-    private String words(DefaultGrants grants) {
+    private String describe(DefaultGrants grants) {
         var what =
                 switch (grants.kind()) {
                     case RELATION -> "relations";
@@ -117,7 +118,7 @@ final class OwnershipDdl {
         if (statement.objectType() == ObjectType.FUNCTION
                 || statement.objectType() == ObjectType.PROCEDURE
                 || statement.objectType() == ObjectType.ROUTINE) {
-            new AlterRoutine(ddl).give(statement.objectType(), statement.object(), owner);
+            new AlterRoutine(ddl).changeOwner(statement.objectType(), statement.object(), owner);
             return;
         }
         if (written == null) {
@@ -194,7 +195,7 @@ final class OwnershipDdl {
                 case Namespace n when n.owner() == from ->
                         ddl.put(new Namespace(n.oid(), n.name(), to));
                 case UserType t when t.owner() == from -> ddl.put(withOwner(t, to));
-                case Routine f when f.owner() == from -> new AlterRoutine(ddl).give(f, to);
+                case Routine f when f.owner() == from -> new AlterRoutine(ddl).changeOwner(f, to);
                 default -> {}
             }
         }

@@ -25,7 +25,7 @@ final class Reindex {
     /// Returns the indexes that need a rebuild.
     ///
     /// @param name the only index to consider; null for all
-    static List<Index> concerned(Relation table, @Nullable String name, CatalogView catalog) {
+    static List<Index> needingRebuild(Relation table, @Nullable String name, CatalogView catalog) {
         return table.indexes().stream()
                 .filter(index -> name == null || index.name().equals(name))
                 .filter(index -> isSuspect(table, index) || KeyVersions.isOutdated(index, catalog))
@@ -43,7 +43,7 @@ final class Reindex {
     void run(int oid, @Nullable String name) {
         var table = ddl.view().relation(oid);
         if (table != null) {
-            run(table, concerned(table, name, ddl.view()));
+            run(table, needingRebuild(table, name, ddl.view()));
         }
     }
 
@@ -74,7 +74,7 @@ final class Reindex {
         for (var index : indexes) {
             var updated = IndexDraft.updated(index, ddl);
             if (isSuspect(table, index)
-                    || !ddl.rewrite().hasSameKeys(ddl.work(), table, index, updated)) {
+                    || !ddl.rewrite().hasSameKeys(ddl.rewriteContext(), table, index, updated)) {
                 wrong.add(index);
                 updated = IndexDraft.renumbered(index, ddl);
             }
@@ -91,8 +91,8 @@ final class Reindex {
         ddl.put(after);
         for (var index : wrong) {
             var renumbered = after.indexes().get(table.indexes().indexOf(index));
-            ddl.rewrite().fill(ddl.work(), after, renumbered);
-            ddl.rewrite().discard(ddl.work(), index.storage());
+            ddl.rewrite().fill(ddl.rewriteContext(), after, renumbered);
+            ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
         }
     }
 }

@@ -21,7 +21,7 @@ final class RelationKinds {
         };
     }
 
-    static void check(DdlStatement.Found found, ObjectType type) {
+    static void check(DdlStatement.Resolved found, ObjectType type) {
         if (!is(found.kind(), type)) {
             throw DdlErrors.wrongKind(found.name(), article(type));
         }

@@ -30,7 +30,7 @@ final class RenameDdl {
     }
 
     /// Returns the relation, or null if it is missing and `missingOk` is set.
-    private DdlStatement.@Nullable Found find(@Nullable RangeVar name, boolean missingOk) {
+    private DdlStatement.@Nullable Resolved find(@Nullable RangeVar name, boolean missingOk) {
         if (name == null) {
             throw new IllegalStateException("no relation is named");
         }
@@ -379,7 +379,7 @@ final class RenameDdl {
         }
     }
 
-    private void move(DdlStatement.Found found, ObjectType type, int namespace) {
+    private void move(DdlStatement.Resolved found, ObjectType type, int namespace) {
         var relation = found.relation();
         ddl.permissions().checkOwner(found);
         if (type != ObjectType.TABLE || found.index() != null) {

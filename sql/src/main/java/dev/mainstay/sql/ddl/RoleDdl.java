@@ -218,7 +218,7 @@ final class RoleDdl {
                     "cannot drop role %s because it is required by the database system"
                             .formatted(role.name()));
         }
-        var owned = new OwnershipDdl(ddl).of(role.oid());
+        var owned = new OwnershipDdl(ddl).describeDependents(role.oid());
         if (!owned.isEmpty()) {
             throw new SqlException(
                             SqlState.DEPENDENT_OBJECTS_STILL_EXIST,

@@ -120,8 +120,8 @@ final class RolePermissions {
 
     void checkReassign(List<RoleSpec> from, int to) {
         var permissions = ddl.permissions();
-        if (!permissions.isMemberOf(to)
-                || !from.stream().allMatch(role -> permissions.isMemberOf(ddl.role(role)))) {
+        if (!permissions.hasPrivilegesOf(to)
+                || !from.stream().allMatch(role -> permissions.hasPrivilegesOf(ddl.role(role)))) {
             throw DdlPermissions.denied("permission denied to reassign objects");
         }
     }

@@ -29,7 +29,7 @@ final class RowTypeUsers {
                 continue;
             }
             for (var column : other.columns()) {
-                if (isOne(column)) {
+                if (isUsedBy(column)) {
                     throw refusal(relation, other.name() + "." + column.name());
                 }
             }
@@ -38,7 +38,7 @@ final class RowTypeUsers {
 
     /// Returns whether the column contains values of the type at any depth. The type need not be a
     /// row type.
-    boolean isOne(Relation.Column column) {
+    boolean isUsedBy(Relation.Column column) {
         return !column.isDropped() && uses(column.type());
     }
 

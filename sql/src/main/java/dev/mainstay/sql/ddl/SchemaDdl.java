@@ -66,7 +66,7 @@ final class SchemaDdl {
         var elements = new ArrayList<>(statement.schemaElts());
         elements.sort(Comparator.comparingInt(SchemaDdl::order));
         for (var element : elements) {
-            checkPlace(element, name);
+            checkSchema(element, name);
             ddl.backend().runAs(owner, () -> new DdlDispatcher(ddl).run(element));
         }
     }
@@ -83,7 +83,7 @@ final class SchemaDdl {
         };
     }
 
-    private static void checkPlace(Statement element, String schema) {
+    private static void checkSchema(Statement element, String schema) {
         var name =
                 switch (element) {
                     case TableStmt.CreateStmt table -> table.relation();

@@ -108,7 +108,7 @@ final class SequenceDdl {
         ddl.put(owned == null ? changed : owned(changed, owned));
     }
 
-    static Relation get(String name, DdlStatement.Found found) {
+    static Relation get(String name, DdlStatement.Resolved found) {
         if (found.kind() != RelationKind.SEQUENCE) {
             throw DdlErrors.wrongKind(name, "a sequence");
         }

@@ -33,11 +33,11 @@ enum StorageParameters {
 
     private sealed interface Values {}
 
-    private record Truth() implements Values {}
+    private record BooleanValue() implements Values {}
 
-    private record Whole(int min, int max) implements Values {}
+    private record IntegerValue(int min, int max) implements Values {}
 
-    private record Real(double min, double max) implements Values {}
+    private record RealValue(double min, double max) implements Values {}
 
     private record Choice(String shown, String words) implements Values {}
 
@@ -105,12 +105,12 @@ enum StorageParameters {
     private void check(String name, String value) {
         switch (valuesOf(name)) {
             case null -> throw invalid("unrecognized parameter \"" + name + "\"");
-            case Truth _ -> {
+            case BooleanValue _ -> {
                 if (!TRUE.matcher(value).matches() && !FALSE.matcher(value).matches()) {
                     throw wrong("boolean", name, value);
                 }
             }
-            case Whole(int min, int max) -> {
+            case IntegerValue(int min, int max) -> {
                 double number =
                         HEX_OR_OCTAL.matcher(value.strip()).matches()
                                 ? Long.decode(value.strip()).doubleValue()
@@ -119,7 +119,7 @@ enum StorageParameters {
                     throw outside(name, value, Integer.toString(min), Integer.toString(max));
                 }
             }
-            case Real(double min, double max) -> {
+            case RealValue(double min, double max) -> {
                 double number = number("floating point", name, value);
                 if (number < min || number > max) {
                     throw outside(
@@ -142,32 +142,34 @@ enum StorageParameters {
         return switch (this) {
             case TABLE ->
                     switch (name) {
-                        case "fillfactor" -> new Whole(10, 100);
-                        case "toast_tuple_target" -> new Whole(128, 8160);
-                        case "parallel_workers" -> new Whole(0, 1024);
-                        case "user_catalog_table" -> new Truth();
-                        case "autovacuum_analyze_threshold" -> new Whole(0, Integer.MAX_VALUE);
-                        case "autovacuum_analyze_scale_factor" -> new Real(0, 100);
+                        case "fillfactor" -> new IntegerValue(10, 100);
+                        case "toast_tuple_target" -> new IntegerValue(128, 8160);
+                        case "parallel_workers" -> new IntegerValue(0, 1024);
+                        case "user_catalog_table" -> new BooleanValue();
+                        case "autovacuum_analyze_threshold" ->
+                                new IntegerValue(0, Integer.MAX_VALUE);
+                        case "autovacuum_analyze_scale_factor" -> new RealValue(0, 100);
                         default -> ofVacuum(name);
                     };
             case TOAST -> ofVacuum(name);
             case INDEX ->
                     switch (name) {
-                        case "fillfactor" -> new Whole(10, 100);
-                        case "deduplicate_items" -> new Truth();
-                        case "vacuum_cleanup_index_scale_factor" -> new Real(0, 1e10);
+                        case "fillfactor" -> new IntegerValue(10, 100);
+                        case "deduplicate_items" -> new BooleanValue();
+                        case "vacuum_cleanup_index_scale_factor" -> new RealValue(0, 1e10);
                         default -> null;
                     };
             case VIEW ->
                     switch (name) {
-                        case "security_barrier", "security_invoker" -> new Truth();
+                        case "security_barrier", "security_invoker" -> new BooleanValue();
                         case "check_option" ->
                                 new Choice("\"local\" and \"cascaded\"", "local|cascaded");
                         default -> null;
                     };
             case COLUMN ->
                     switch (name) {
-                        case "n_distinct", "n_distinct_inherited" -> new Real(-1, Double.MAX_VALUE);
+                        case "n_distinct", "n_distinct_inherited" ->
+                                new RealValue(-1, Double.MAX_VALUE);
                         default -> null;
                     };
         };
@@ -175,24 +177,24 @@ enum StorageParameters {
 
     private static @Nullable Values ofVacuum(String name) {
         return switch (name) {
-            case "autovacuum_enabled", "vacuum_truncate" -> new Truth();
+            case "autovacuum_enabled", "vacuum_truncate" -> new BooleanValue();
             case "vacuum_index_cleanup" ->
                     new Choice(
                             "\"on\", \"off\", and \"auto\"", "auto|on|off|true|false|yes|no|1|0");
-            case "autovacuum_vacuum_threshold" -> new Whole(0, Integer.MAX_VALUE);
+            case "autovacuum_vacuum_threshold" -> new IntegerValue(0, Integer.MAX_VALUE);
             case "autovacuum_vacuum_insert_threshold", "log_autovacuum_min_duration" ->
-                    new Whole(-1, Integer.MAX_VALUE);
-            case "autovacuum_vacuum_cost_limit" -> new Whole(1, 10_000);
+                    new IntegerValue(-1, Integer.MAX_VALUE);
+            case "autovacuum_vacuum_cost_limit" -> new IntegerValue(1, 10_000);
             case "autovacuum_freeze_min_age", "autovacuum_multixact_freeze_min_age" ->
-                    new Whole(0, 1_000_000_000);
-            case "autovacuum_freeze_max_age" -> new Whole(100_000, 2_000_000_000);
-            case "autovacuum_multixact_freeze_max_age" -> new Whole(10_000, 2_000_000_000);
+                    new IntegerValue(0, 1_000_000_000);
+            case "autovacuum_freeze_max_age" -> new IntegerValue(100_000, 2_000_000_000);
+            case "autovacuum_multixact_freeze_max_age" -> new IntegerValue(10_000, 2_000_000_000);
             case "autovacuum_freeze_table_age", "autovacuum_multixact_freeze_table_age" ->
-                    new Whole(0, 2_000_000_000);
+                    new IntegerValue(0, 2_000_000_000);
             case "autovacuum_vacuum_cost_delay",
                     "autovacuum_vacuum_scale_factor",
                     "autovacuum_vacuum_insert_scale_factor" ->
-                    new Real(0, 100);
+                    new RealValue(0, 100);
             default -> null;
         };
     }

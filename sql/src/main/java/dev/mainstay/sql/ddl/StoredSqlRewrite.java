@@ -113,11 +113,11 @@ final class StoredSqlRewrite {
         for (var column : relation.columns()) {
             var value = column.defaultText();
             if (value != null) {
-                var place =
+                var kind =
                         column.isGenerated()
                                 ? DdlExpressionKind.GENERATED
                                 : DdlExpressionKind.DEFAULT;
-                expressions.put(column.number(), List.of(read(value, relation, place)));
+                expressions.put(column.number(), List.of(read(value, relation, kind)));
             }
         }
         for (var constraint : relation.constraints()) {
@@ -153,22 +153,22 @@ final class StoredSqlRewrite {
         return found;
     }
 
-    private Expr read(String text, Relation relation, DdlExpressionKind place) {
-        return analyzer().reread(text, relation, place, 0, -1);
+    private Expr read(String text, Relation relation, DdlExpressionKind kind) {
+        return analyzer().reread(text, relation, kind, 0, -1);
     }
 
     /// Stores the SQL with the new names.
     void finish() {
-        for (var words : domains) {
-            var domain = ddl.view().userType(words.oid());
-            var written = domain == null ? null : words.write(domain, deparser());
+        for (var rewrite : domains) {
+            var domain = ddl.view().userType(rewrite.oid());
+            var written = domain == null ? null : rewrite.write(domain, deparser());
             if (written != null && !written.equals(domain)) {
                 ddl.put(written);
             }
         }
-        for (var words : routines) {
-            var routine = ddl.view().routine(words.oid());
-            var written = routine == null ? null : words.write(routine, deparser());
+        for (var rewrite : routines) {
+            var routine = ddl.view().routine(rewrite.oid());
+            var written = routine == null ? null : rewrite.write(routine, deparser());
             if (written != null && !written.equals(routine)) {
                 ddl.put(written);
             }
@@ -215,14 +215,14 @@ final class StoredSqlRewrite {
             var check = known.expressions.get(constraint.oid());
             return check == null
                     ? constraint
-                    : ConstraintDraft.worded(
+                    : ConstraintDraft.withExpression(
                             constraint, deparser.expression(check.getFirst(), relation));
         });
         draft.triggers.replaceAll(trigger -> {
             var condition = known.expressions.get(trigger.oid());
             return condition == null
                     ? trigger
-                    : TriggerDdl.worded(
+                    : TriggerDdl.withCondition(
                             trigger, deparser.triggerCondition(condition.getFirst(), relation));
         });
         draft.indexes.replaceAll(index -> {

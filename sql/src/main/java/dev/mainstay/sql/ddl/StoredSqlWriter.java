@@ -173,31 +173,31 @@ final class StoredSqlWriter {
     }
 
     /// Analyzes stored SQL again, against a relation with columns of the same names.
-    Stored again(String text, Relation relation, DdlExpressionKind place) {
-        var expression = new Analyzer(ddl.analyzer()).reread(text, relation, place, 0, -1);
+    Stored reanalyze(String text, Relation relation, DdlExpressionKind kind) {
+        var expression = new Analyzer(ddl.analyzer()).reread(text, relation, kind, 0, -1);
         return new Stored(text, expression, ddl.view());
     }
 
     private Expr analyze(
             Expression written,
             @Nullable Relation relation,
-            DdlExpressionKind place,
+            DdlExpressionKind kind,
             int type,
             int typmod) {
         return new Analyzer(ddl.analyzer())
-                .analyzeExpression(written, relation, place, type, typmod);
+                .analyzeExpression(written, relation, kind, type, typmod);
     }
 
     /// Analyzes a column's default or, with `relation`, its generation expression.
     Stored value(Expression written, ColumnDraft column, @Nullable Relation relation) {
-        var place = relation == null ? DdlExpressionKind.DEFAULT : DdlExpressionKind.GENERATED;
+        var kind = relation == null ? DdlExpressionKind.DEFAULT : DdlExpressionKind.GENERATED;
         try {
-            return stored(analyze(written, relation, place, column.type, column.typmod), relation);
+            return stored(analyze(written, relation, kind, column.type, column.typmod), relation);
         } catch (SqlException e) {
             if (e.state() != SqlState.CANNOT_COERCE) {
                 throw e;
             }
-            int actual = analyze(written, relation, place, 0, -1).type();
+            int actual = analyze(written, relation, kind, 0, -1).type();
             throw new SqlException(
                             SqlState.DATATYPE_MISMATCH,
                             "column \"%s\" is of type %s but default expression is of type %s"
@@ -213,16 +213,16 @@ final class StoredSqlWriter {
     }
 
     /// Analyzes the condition of a CHECK or of a partial index.
-    Stored condition(Expression written, Relation relation, DdlExpressionKind place) {
-        var expression = analyze(written, relation, place, 0, -1);
+    Stored condition(Expression written, Relation relation, DdlExpressionKind kind) {
+        var expression = analyze(written, relation, kind, 0, -1);
         if (expression.type() == Oids.UNKNOWN || isBoolean(expression.type())) {
-            return stored(analyze(written, relation, place, Oids.BOOL, -1), relation);
+            return stored(analyze(written, relation, kind, Oids.BOOL, -1), relation);
         }
         throw new SqlException(
                         SqlState.DATATYPE_MISMATCH,
                         "argument of %s must be type boolean, not type %s"
                                 .formatted(
-                                        place == DdlExpressionKind.CHECK ? "CHECK" : "WHERE",
+                                        kind == DdlExpressionKind.CHECK ? "CHECK" : "WHERE",
                                         typeName(expression.type())))
                 .at(ExpressionLocations.start(written) + 1);
     }

@@ -18,7 +18,7 @@ final class TableRebuild {
     Relation run(Relation before, RelationDraft draft, Map<Integer, Expr> values) {
         var after = renumbered(draft);
         ddl.put(after);
-        ddl.rewrite().rewrite(ddl.work(), before, after, values);
+        ddl.rewrite().rewrite(ddl.rewriteContext(), before, after, values);
         discard(before);
         return after;
     }
@@ -38,10 +38,10 @@ final class TableRebuild {
     }
 
     private void discard(Relation before) {
-        ddl.rewrite().discard(ddl.work(), before.storage());
+        ddl.rewrite().discard(ddl.rewriteContext(), before.storage());
         for (var index : before.indexes()) {
             if (!index.holdsRows()) {
-                ddl.rewrite().discard(ddl.work(), index.storage());
+                ddl.rewrite().discard(ddl.rewriteContext(), index.storage());
             }
         }
     }

@@ -41,7 +41,7 @@ final class TriggerDdl {
     void create(CreateTrigStmt statement) {
         var found = ddl.get(statement.relation());
         var table = found.relation();
-        checkBuilt(statement, found);
+        checkSupported(statement, found);
         AccessControl.checkAny(ddl.view(), ddl.owner(), table, "t");
         ddl.lock(table, TableLockMode.SHARE_ROW_EXCLUSIVE);
         var columns = new ArrayList<Integer>();
@@ -61,7 +61,7 @@ final class TriggerDdl {
         var when = condition == null ? null : condition(statement, condition, table);
         var function = function(statement.funcname());
         var draft = new RelationDraft(table);
-        int oid = free(draft, statement);
+        int oid = allocateOrReplace(draft, statement);
         draft.triggers.add(
                 new Trigger(
                         oid,
@@ -92,7 +92,7 @@ final class TriggerDdl {
         ddl.put(draft.build());
     }
 
-    private static void checkBuilt(CreateTrigStmt statement, DdlStatement.Found found) {
+    private static void checkSupported(CreateTrigStmt statement, DdlStatement.Resolved found) {
         if (found.kind() == RelationKind.VIEW) {
             checkOfView(statement, found.name());
         } else if (found.kind() != RelationKind.TABLE) {
@@ -146,7 +146,7 @@ final class TriggerDdl {
 
     /// Returns the oid for a new trigger. With OR REPLACE, removes the old trigger and reuses its
     /// oid.
-    private int free(RelationDraft draft, CreateTrigStmt statement) {
+    private int allocateOrReplace(RelationDraft draft, CreateTrigStmt statement) {
         for (var trigger : draft.triggers) {
             if (trigger.name().equals(statement.trigname())) {
                 if (!statement.replace()) {
@@ -276,7 +276,7 @@ final class TriggerDdl {
         return changed(trigger, name, trigger.condition(), enabled);
     }
 
-    static Trigger worded(Trigger trigger, String condition) {
+    static Trigger withCondition(Trigger trigger, String condition) {
         return changed(trigger, trigger.name(), condition, trigger.enabled());
     }
 
@@ -305,7 +305,7 @@ final class TriggerDdl {
     ///
     /// @param what the clause, such as `ENABLE ALWAYS TRIGGER`
     /// @param name null for all
-    static void turn(RelationDraft table, String what, @Nullable String name) {
+    static void setFiring(RelationDraft table, String what, @Nullable String name) {
         var words = what.toUpperCase(Locale.ROOT);
         if (words.endsWith("RULE")) {
             throw new SqlException(

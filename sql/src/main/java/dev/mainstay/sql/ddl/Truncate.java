@@ -107,7 +107,7 @@ final class Truncate {
         for (var relation : List.copyOf(ddl.view().relations())) {
             var sequence = relation.sequence();
             if (sequence != null && sequence.ownerTable() == table.oid()) {
-                ddl.permissions().checkOwner(new DdlStatement.Found(relation, null));
+                ddl.permissions().checkOwner(new DdlStatement.Resolved(relation, null));
                 new SequenceDdl(ddl).restart(relation);
             }
         }

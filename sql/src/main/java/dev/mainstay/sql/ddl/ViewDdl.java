@@ -159,7 +159,7 @@ final class ViewDdl {
         if (known.kind() != RelationKind.VIEW) {
             throw DdlErrors.wrongKind(known.name(), "a view");
         }
-        ddl.permissions().checkOwner(new DdlStatement.Found(known, null));
+        ddl.permissions().checkOwner(new DdlStatement.Resolved(known, null));
         ddl.lock(known, TableLockMode.ACCESS_EXCLUSIVE);
         var draft = new RelationDraft(known);
         if (columns.size() < draft.columns.size()) {
@@ -253,7 +253,7 @@ final class ViewDdl {
         var table = draft.build();
         ddl.put(table);
 
-        return into.skipData() ? -1 : ddl.rewrite().fill(ddl.work(), table, query);
+        return into.skipData() ? -1 : ddl.rewrite().fill(ddl.rewriteContext(), table, query);
     }
 
     void refresh(RefreshMatViewStmt statement) {
@@ -278,7 +278,8 @@ final class ViewDdl {
             ddl.permissions().check(query, view.owner());
             ddl.backend()
                     .runRestricted(
-                            view.owner(), () -> ddl.rewrite().fill(ddl.work(), fresh, query));
+                            view.owner(),
+                            () -> ddl.rewrite().fill(ddl.rewriteContext(), fresh, query));
         }
     }
 }

@@ -19,9 +19,8 @@
 /// The other files:
 ///
 /// - State: [PlanContext], [PlannerState], [NameScope], [PlanDraft].
-/// - Expressions: [Simplifier], [OrFactoring], [ImplicitConversion],
-///   [VolatilityCheck], [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk],
-///   [TableReferences].
+/// - Expressions: [Simplifier], [OrFactoring], [ImplicitConversion], [VolatilityCheck],
+///   [Strictness], [PredicateImplication], [OperatorFamilies], [QueryWalk], [TableReferences].
 /// - Subqueries: [SubPlanPlanner], [CtePlanner], [SetOperationPlanner], [Pushdown],
 ///   [PushedCondition], [LateralChecks], [Expansion].
 /// - Scans: [FromPlanner], [ScanPlanner], [BaseTable], [IndexExpressions], [IndexMatcher],

@@ -26,7 +26,7 @@ final class AttributeTable {
 
     /// The column settings that have their own column in `pg_attribute`, and so are not in
     /// `attoptions`.
-    private static final Set<String> APART = Set.of("statistics", "storage", "compression");
+    private static final Set<String> OWN_COLUMNS = Set.of("statistics", "storage", "compression");
 
     private AttributeTable() {}
 
@@ -109,15 +109,15 @@ final class AttributeTable {
             int dimensions,
             int typmod,
             String storage) {
-        var lies = TypeStorage.of(type, request.catalog());
-        cells.int2(lies.length())
+        var typeStorage = TypeStorage.of(type, request.catalog());
+        cells.int2(typeStorage.length())
                 .int2(number)
                 .int4(dimensions)
                 .int4(-1)
                 .int4(typmod)
-                .flag(lies.isByValue())
-                .letter(lies.align())
-                .letter(storage.isEmpty() ? lies.storage() : storage.charAt(0));
+                .flag(typeStorage.isByValue())
+                .letter(typeStorage.align())
+                .letter(storage.isEmpty() ? typeStorage.storage() : storage.charAt(0));
         cells.text("");
     }
 
@@ -126,7 +126,7 @@ final class AttributeTable {
         var settings = new LinkedHashMap<>(column.settings());
         var statistics = settings.getOrDefault("statistics", column.isDropped() ? "0" : "-1");
         var storage = settings.getOrDefault("storage", "");
-        settings.keySet().removeAll(APART);
+        settings.keySet().removeAll(OWN_COLUMNS);
         var cells = start(request, relation.oid(), name, column.isDropped() ? 0 : column.type());
         cells.int4(Integer.parseInt(statistics));
         shape(

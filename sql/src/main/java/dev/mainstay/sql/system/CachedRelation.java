@@ -36,7 +36,7 @@ final class CachedRelation implements SystemScan.Table {
     }
 
     /// The cache entry for one catalog state.
-    private static final class Kept {
+    private static final class Entry {
         final AtomicInteger readers = new AtomicInteger();
 
         /// Any reader that has computed the rows writes this field and the next.
@@ -68,13 +68,13 @@ final class CachedRelation implements SystemScan.Table {
 
     @Override
     public void read(SystemScan request) {
-        var kept = (Kept) request.catalog().derived().computeIfAbsent(name, _ -> new Kept());
-        var known = kept.rows;
+        var entry = (Entry) request.catalog().derived().computeIfAbsent(name, _ -> new Entry());
+        var known = entry.rows;
         var rows = known == null ? null : known.value();
         if (rows == null) {
-            if (kept.isTooLarge
+            if (entry.isTooLarge
                     || (!request.pins().isEmpty()
-                            && kept.readers.incrementAndGet() <= READERS_WITH_KEY)) {
+                            && entry.readers.incrementAndGet() <= READERS_WITH_KEY)) {
                 source.read(request);
                 return;
             }
@@ -82,8 +82,8 @@ final class CachedRelation implements SystemScan.Table {
             source.read(new SystemScan(Map.of(), request.env(), all::add));
             rows = new Rows(all, new ConcurrentHashMap<>());
             long bytes = bytes(all);
-            kept.isTooLarge = bytes > CacheBudget.OF_CATALOGS.valueBytesMax();
-            kept.rows = CacheBudget.OF_CATALOGS.keep(rows, bytes);
+            entry.isTooLarge = bytes > CacheBudget.OF_CATALOGS.valueBytesMax();
+            entry.rows = CacheBudget.OF_CATALOGS.keep(rows, bytes);
         }
         found(rows, request).forEach(request.rows());
     }

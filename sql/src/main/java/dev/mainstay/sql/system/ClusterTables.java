@@ -28,7 +28,7 @@ final class ClusterTables {
         tables.put("pg_stat_wal_receiver", ClusterTables::receiver);
         tables.put("pg_replication_slots", ClusterTables::slots);
         tables.put("ha.replication_bandwidth", ClusterTables::bandwidth);
-        tables.put("pg_hba_file_rules", ClusterTables::signOnRules);
+        tables.put("pg_hba_file_rules", ClusterTables::hbaRules);
         tables.put("ha.members", ClusterTables::members);
         tables.put("ha.upgrade_status", ClusterTables::upgrade);
         tables.put("ha.apply_stats", ClusterTables::applied);
@@ -41,7 +41,7 @@ final class ClusterTables {
         tables.put("ha.failover_history", ClusterTables::failovers);
     }
 
-    private static void signOnRules(SystemScan request) {
+    private static void hbaRules(SystemScan request) {
         for (var rule : cluster(request).signOnRules()) {
             var cells = new SystemRowBuilder(9).int4(rule.line()).text(rule.type());
             array(cells, rule.databases());

@@ -46,20 +46,20 @@ final class ExtensionTables {
 
     /// Produces `pg_init_privs`: the initial privileges of built-in objects, which dumps need not
     /// grant.
-    static void firstPrivileges(SystemScan request) {
+    static void initialPrivileges(SystemScan request) {
         for (var object : BuiltInObjects.privileges()) {
             var texts = Privileges.texts(object, request.catalog());
-            firstPrivileges(request, object.object(), object.catalog(), AclItems.array(texts));
+            initialPrivileges(request, object.object(), object.catalog(), AclItems.array(texts));
         }
         for (var relation : request.catalog().relations()) {
             if (Integer.compareUnsigned(relation.oid(), CatalogKeys.FIRST_OID) < 0) {
-                firstPrivileges(
+                initialPrivileges(
                         request, relation.oid(), BuiltInObjects.CLASS_RELATION, AclItems.system());
             }
         }
     }
 
-    private static void firstPrivileges(
+    private static void initialPrivileges(
             SystemScan request, int object, int catalog, @Nullable PgArray list) {
         if (request.wants(1, object)) {
             request.add(

@@ -16,7 +16,7 @@ final class FailoverLosses {
 
     private final List<Event> events;
     private final List<LostCommit> lost;
-    private final Supplier<List<Node>> asked;
+    private final Supplier<List<Node>> nodeSource;
     private final long nowMicros;
 
     /// Fetched on demand, because an unreachable member delays the call by a second.
@@ -24,10 +24,13 @@ final class FailoverLosses {
 
     /// @param events oldest first
     FailoverLosses(
-            List<Event> events, List<LostCommit> lost, Supplier<List<Node>> asked, long nowMicros) {
+            List<Event> events,
+            List<LostCommit> lost,
+            Supplier<List<Node>> nodeSource,
+            long nowMicros) {
         this.events = events;
         this.lost = lost;
-        this.asked = asked;
+        this.nodeSource = nodeSource;
         this.nowMicros = nowMicros;
     }
 
@@ -68,7 +71,7 @@ final class FailoverLosses {
 
     private boolean isUp(String name) {
         if (nodes == null) {
-            nodes = asked.get();
+            nodes = nodeSource.get();
         }
         return nodes.stream().anyMatch(node -> node.name().equals(name) && node.isUp());
     }

@@ -36,7 +36,7 @@ public final class SystemCatalog implements SystemTables {
                             .int8(state.last())
                             .int8(state.reserved())
                             .flag(state.isCalled())
-                            .end());
+                            .build());
         } else if (table != null) {
             table.read(new SystemScan(pins, env, rows::add));
         }
@@ -51,27 +51,27 @@ public final class SystemCatalog implements SystemTables {
 
     private static Map<String, SystemScan.Table> tables() {
         var tables = new HashMap<String, SystemScan.Table>();
-        keep(tables, "pg_class", RelationTables::classes);
-        keep(tables, "pg_attribute", AttributeTable::read);
-        keep(tables, "pg_attrdef", RelationTables::defaults);
-        keep(tables, "pg_rewrite", RelationTables::rules);
+        addCached(tables, "pg_class", RelationTables::classes);
+        addCached(tables, "pg_attribute", AttributeTable::read);
+        addCached(tables, "pg_attrdef", RelationTables::defaults);
+        addCached(tables, "pg_rewrite", RelationTables::rules);
         tables.put("pg_sequence", RelationTables::sequences);
-        keep(tables, "pg_index", IndexTables::indexes);
-        keep(tables, "pg_constraint", IndexTables::constraints);
-        keep(tables, "pg_trigger", TriggerRows::read);
-        keep(tables, "pg_type", TypeTables::types);
-        keep(tables, "pg_enum", TypeTables::labels);
-        keep(tables, "pg_namespace", ObjectTables::namespaces);
+        addCached(tables, "pg_index", IndexTables::indexes);
+        addCached(tables, "pg_constraint", IndexTables::constraints);
+        addCached(tables, "pg_trigger", TriggerRows::read);
+        addCached(tables, "pg_type", TypeTables::types);
+        addCached(tables, "pg_enum", TypeTables::labels);
+        addCached(tables, "pg_namespace", ObjectTables::namespaces);
         tables.put("pg_authid", ObjectTables::roles);
         tables.put("pg_auth_members", ObjectTables::members);
         tables.put("pg_database", ObjectTables::databases);
         tables.put("pg_tablespace", ObjectTables::tablespaces);
-        keep(tables, "pg_description", ObjectTables::descriptions);
+        addCached(tables, "pg_description", ObjectTables::descriptions);
         tables.put("pg_shdescription", ObjectTables::sharedDescriptions);
         tables.put("pg_db_role_setting", ObjectTables::settings);
         tables.put("pg_default_acl", ObjectTables::defaultGrants);
-        keep(tables, "pg_depend", ObjectDependencies::read);
-        tables.put("pg_init_privs", ExtensionTables::firstPrivileges);
+        addCached(tables, "pg_depend", ObjectDependencies::read);
+        tables.put("pg_init_privs", ExtensionTables::initialPrivileges);
         tables.put("pg_extension", ExtensionTables::installed);
         tables.put("pg_available_extensions", ExtensionTables::available);
         tables.put("pg_available_extension_versions", ExtensionTables::versions);
@@ -125,7 +125,7 @@ public final class SystemCatalog implements SystemTables {
         seed(tables, "pg_range", Map.of());
     }
 
-    private static void keep(
+    private static void addCached(
             Map<String, SystemScan.Table> tables, String name, SystemScan.Table source) {
         tables.put(name, new CachedRelation(name, source));
     }

@@ -124,7 +124,7 @@ final class SystemRowBuilder {
         return converted;
     }
 
-    @Nullable Object[] end() {
+    @Nullable Object[] build() {
         assert size == row.length : size + " of " + row.length + " columns";
         return row;
     }

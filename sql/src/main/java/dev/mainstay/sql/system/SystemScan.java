@@ -22,7 +22,7 @@ record SystemScan(Map<Integer, @Nullable Object> pins, Env env, Consumer<@Nullab
     }
 
     void add(SystemRowBuilder cells) {
-        rows.accept(cells.end());
+        rows.accept(cells.build());
     }
 
     /// Returns whether the scan wants rows with this oid in this column.

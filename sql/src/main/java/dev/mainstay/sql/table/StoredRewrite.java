@@ -40,11 +40,11 @@ public final class StoredRewrite implements TableRewrite {
         this.queries = queries;
     }
 
-    private Execution execution(Context work) {
-        work.env().show(work.catalog());
-        var memory = StatementMemory.of(String.valueOf(work.env().setting("work_mem")));
+    private Execution execution(Context context) {
+        context.env().show(context.catalog());
+        var memory = StatementMemory.of(String.valueOf(context.env().setting("work_mem")));
         return new Execution(
-                work.env(), work.transaction(), tables, new @Nullable Object[0], memory);
+                context.env(), context.transaction(), tables, new @Nullable Object[0], memory);
     }
 
     @Override
@@ -54,16 +54,16 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void discard(Context work, int storage) {
+    public void discard(Context context, int storage) {
         var from = TableLayout.prefix(storage);
-        work.transaction().deleteRange(from, IndexKeys.endOfPrefix(from));
+        context.transaction().deleteRange(from, IndexKeys.endOfPrefix(from));
     }
 
     @Override
-    public boolean clear(Context work, int storage, int count) {
+    public boolean clear(Context context, int storage, int count) {
         var from = TableLayout.prefix(storage);
         var keys = new ArrayList<byte[]>();
-        try (KeyCursor rows = work.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
+        try (KeyCursor rows = context.transaction().scanNewest(from, IndexKeys.endOfPrefix(from))) {
             while (rows.next()) {
                 if (keys.size() == count) {
                     return false;
@@ -71,7 +71,7 @@ public final class StoredRewrite implements TableRewrite {
                 keys.add(rows.key());
             }
         }
-        keys.forEach(work.transaction()::delete);
+        keys.forEach(context.transaction()::delete);
         return true;
     }
 
@@ -95,25 +95,25 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void fill(Context work, Relation table, Relation.Index index) {
+    public void fill(Context context, Relation table, Relation.Index index) {
         // Index expressions may call functions of the table's owner.
-        work.env()
+        context.env()
                 .session()
                 .backend()
-                .runRestricted(table.owner(), () -> build(work, table, index));
+                .runRestricted(table.owner(), () -> build(context, table, index));
     }
 
-    private void build(Context work, Relation table, Relation.Index index) {
-        try (var execution = execution(work)) {
+    private void build(Context context, Relation table, Relation.Index index) {
+        try (var execution = execution(context)) {
             var layout = tables.layout(table, execution);
-            var rules = work.env().engine().tableRules().of(table);
+            var rules = context.env().engine().tableRules().of(table);
             var entries =
                     new IndexEntryBuilder(
                             new IndexKeys(index, index.storage(), execution::type),
                             rules,
                             execution);
             var violations = new ConstraintViolations(layout, execution);
-            var transaction = work.transaction();
+            var transaction = context.transaction();
             forEach(
                     table,
                     execution,
@@ -139,9 +139,9 @@ public final class StoredRewrite implements TableRewrite {
 
     @Override
     public boolean hasSameKeys(
-            Context work, Relation table, Relation.Index index, Relation.Index other) {
-        try (var execution = execution(work)) {
-            var rules = work.env().engine().tableRules().of(table);
+            Context context, Relation table, Relation.Index index, Relation.Index other) {
+        try (var execution = execution(context)) {
+            var rules = context.env().engine().tableRules().of(table);
             var entries =
                     new IndexEntryBuilder(
                             new IndexKeys(index, index.storage(), execution::type),
@@ -166,13 +166,13 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void check(Context work, Relation table, Relation.Constraint constraint) {
-        try (var execution = execution(work)) {
+    public void check(Context context, Relation table, Relation.Constraint constraint) {
+        try (var execution = execution(context)) {
             if (constraint.kind() == ConstraintKind.FOREIGN_KEY) {
                 checkParents(table, constraint, execution);
                 return;
             }
-            var rule = work.env().engine().tableRules().of(table).checks().get(constraint.oid());
+            var rule = context.env().engine().tableRules().of(table).checks().get(constraint.oid());
             if (rule == null) {
                 throw new AssertionError("no rule for " + constraint.name());
             }
@@ -218,8 +218,8 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public void checkNotNull(Context work, Relation table, List<Integer> columns) {
-        try (var execution = execution(work)) {
+    public void checkNotNull(Context context, Relation table, List<Integer> columns) {
+        try (var execution = execution(context)) {
             forEach(
                     table,
                     execution,
@@ -236,17 +236,18 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public @Nullable Object evaluate(Context work, Expr expression) {
-        try (var execution = execution(work)) {
+    public @Nullable Object evaluate(Context context, Expr expression) {
+        try (var execution = execution(context)) {
             return Evaluators.compile(expression, execution)
                     .value(Evaluator.NO_ROW, Evaluator.NO_ROW);
         }
     }
 
     @Override
-    public void rewrite(Context work, Relation before, Relation after, Map<Integer, Expr> values) {
-        try (var execution = execution(work)) {
-            var rules = work.env().engine().tableRules().of(after);
+    public void rewrite(
+            Context context, Relation before, Relation after, Map<Integer, Expr> values) {
+        try (var execution = execution(context)) {
+            var rules = context.env().engine().tableRules().of(after);
             var loader = tables.loader(after, rules, execution);
             var changed = new TreeMap<Integer, Evaluator>();
             values.forEach((column, value) ->
@@ -275,10 +276,10 @@ public final class StoredRewrite implements TableRewrite {
     }
 
     @Override
-    public long fill(Context work, Relation table, Query query) {
-        try (var execution = execution(work)) {
+    public long fill(Context context, Relation table, Query query) {
+        try (var execution = execution(context)) {
             var loader =
-                    tables.loader(table, work.env().engine().tableRules().of(table), execution);
+                    tables.loader(table, context.env().engine().tableRules().of(table), execution);
             long count = 0;
             try (var rows = queries.run(query, execution)) {
                 for (@Nullable Object @Nullable [] row = rows.next();

@@ -22,19 +22,20 @@ public interface TableRewrite {
 
     /// Builds the entries of a new index. Throws 23505 `could not create unique index "…"` for
     /// duplicates.
-    void fill(Context work, Relation table, Relation.Index index);
+    void fill(Context context, Relation table, Relation.Index index);
 
     /// Returns whether every row has the same key in an index and in another version of that index.
-    boolean hasSameKeys(Context work, Relation table, Relation.Index index, Relation.Index other);
+    boolean hasSameKeys(
+            Context context, Relation table, Relation.Index index, Relation.Index other);
 
     /// Validates all rows against a CHECK constraint (23514) or a foreign key (23503).
-    void check(Context work, Relation table, Relation.Constraint constraint);
+    void check(Context context, Relation table, Relation.Constraint constraint);
 
     /// Throws 23502 if one of the columns contains a NULL.
-    void checkNotNull(Context work, Relation table, List<Integer> columns);
+    void checkNotNull(Context context, Relation table, List<Integer> columns);
 
     /// Evaluates an expression that refers to no column.
-    @Nullable Object evaluate(Context work, Expr expression);
+    @Nullable Object evaluate(Context context, Expr expression);
 
     /// Copies the rows of `before` into `after`, which has new storage numbers, and builds all its
     /// indexes.
@@ -42,16 +43,16 @@ public interface TableRewrite {
     /// @param values expressions for the changed columns of `after`. They read the old row as range
     ///   table entry 1; those of generated columns read the new row. Other columns keep their
     ///   value, and added columns are NULL
-    void rewrite(Context work, Relation before, Relation after, Map<Integer, Expr> values);
+    void rewrite(Context context, Relation before, Relation after, Map<Integer, Expr> values);
 
     /// Inserts the rows of a query into a new table, matching columns by position. Returns their
     /// number.
-    long fill(Context work, Relation table, Query query);
+    long fill(Context context, Relation table, Query query);
 
     /// Deletes the rows of a table or the entries of an index one by one. Returns false, and
     /// deletes nothing, if there are more than `count`.
-    boolean clear(Context work, int storage, int count);
+    boolean clear(Context context, int storage, int count);
 
     /// Deletes all rows of a table or entries of an index as one key range.
-    void discard(Context work, int storage);
+    void discard(Context context, int storage);
 }

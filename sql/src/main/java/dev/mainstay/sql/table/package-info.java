@@ -13,7 +13,7 @@
 ///   [DeferrableKeys], [ConstraintViolations], [CurrentTables].
 /// - Triggers: [TableTriggers], [TransitionRows].
 /// - For DDL: [TableRewrite], [StoredRewrite], [RowLoader].
-/// - For monitoring: [TableCounts], [StoredSizes], [StoredChanges].
+/// - For monitoring: [TableCounts], [StoredSizes], [RowChangeTexts].
 @NullMarked
 package dev.mainstay.sql.table;
 

@@ -96,7 +96,9 @@ class CatalogCodecTest {
     @Test
     void newerFields_atTheirDefaults_needNoFeature_andTakeNoBytes() {
         var sink =
-                new FieldWriter(feature -> fail("needs " + feature)).number(0).since(Feature.SQL);
+                new CatalogFieldWriter(feature -> fail("needs " + feature))
+                        .number(0)
+                        .since(Feature.SQL);
         sink.number(0).flag(false).text("").optional(null).numbers(List.of()).texts(Map.of());
         assertThat(sink.uses(Feature.SQL, false).toByteArray()).containsExactly(0);
     }
@@ -105,7 +107,7 @@ class CatalogCodecTest {
     void aNewerField_thatIsSet_asksTheGate_alsoInANestedObject() {
         var asked = new ArrayList<Feature>();
         var bytes =
-                new FieldWriter(asked::add)
+                new CatalogFieldWriter(asked::add)
                         .list(List.of(""), (to, text) -> to.since(Feature.SQL).optional(text))
                         .toByteArray();
         assertThat(asked).containsExactly(Feature.SQL);

@@ -30,7 +30,7 @@ final class ColumnTypeFunctions {
     }
 
     static void register(Builtins builtins) {
-        builtins.two("#13209", ColumnTypeFunctions::place);
+        builtins.two("#13209", ColumnTypeFunctions::indexPosition);
         add(builtins, 13212, ColumnTypeFunctions::length);
         add(builtins, 13213, ColumnTypeFunctions::bytes);
         add(builtins, 13215, ColumnTypeFunctions::precision);
@@ -48,7 +48,7 @@ final class ColumnTypeFunctions {
     }
 
     /// Returns a column's position in an index, from 1.
-    private static @Nullable Object place(
+    private static @Nullable Object indexPosition(
             CallSite call, @Nullable Object id, @Nullable Object column) {
         var table = call.env().catalog().tableOfIndex(oid(id));
         var index = table == null ? null : table.index(oid(id));

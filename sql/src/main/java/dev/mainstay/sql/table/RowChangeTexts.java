@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes changed rows as text, decoded by the tables' current descriptors. Leaves out tables
 /// that the current role may not read.
-public final class StoredChanges implements ChangeTexts {
+public final class RowChangeTexts implements ChangeTexts {
 
     private static final int PREFIX_BYTES = 5;
 
     private final Env env;
 
-    public StoredChanges(Env env) {
+    public RowChangeTexts(Env env) {
         this.env = env;
     }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes an object's fields one after the other, without names. New fields come last, after
 /// [#since]. A nested object is preceded by its length, so that it can grow too.
-final class FieldWriter {
+final class CatalogFieldWriter {
 
     private final ByteSink bytes = new ByteSink(64);
 
@@ -27,7 +27,7 @@ final class FieldWriter {
     /// The fields from `offset` up to the next section came with `feature`.
     private record Section(Feature feature, int offset) {}
 
-    FieldWriter(Consumer<Feature> gate) {
+    CatalogFieldWriter(Consumer<Feature> gate) {
         this.gate = gate;
     }
 
@@ -51,13 +51,13 @@ final class FieldWriter {
 
     /// Declares that the following fields of this object came with a feature. Until the cluster
     /// allows the feature, the object can be stored only if these fields have their defaults.
-    FieldWriter since(Feature feature) {
+    CatalogFieldWriter since(Feature feature) {
         sections.add(new Section(feature, bytes.size()));
         return this;
     }
 
     /// Declares that an older field holds a value which came with a feature, such as a new kind.
-    FieldWriter uses(Feature feature, boolean isUsed) {
+    CatalogFieldWriter uses(Feature feature, boolean isUsed) {
         if (isUsed) {
             gate.accept(feature);
         }
@@ -65,45 +65,45 @@ final class FieldWriter {
     }
 
     /// Writes a zigzag varint.
-    FieldWriter number(long value) {
+    CatalogFieldWriter number(long value) {
         bytes.varint((value << 1) ^ (value >> 63));
         return this;
     }
 
-    FieldWriter flag(boolean value) {
+    CatalogFieldWriter flag(boolean value) {
         bytes.int8(value ? 1 : 0);
         return this;
     }
 
-    FieldWriter letter(char value) {
+    CatalogFieldWriter letter(char value) {
         bytes.int8(value);
         return this;
     }
 
-    FieldWriter text(String value) {
+    CatalogFieldWriter text(String value) {
         bytes.text(value);
         return this;
     }
 
-    FieldWriter optional(@Nullable String value) {
+    CatalogFieldWriter optional(@Nullable String value) {
         flag(value != null);
         return value == null ? this : text(value);
     }
 
-    FieldWriter numbers(Collection<Integer> values) {
+    CatalogFieldWriter numbers(Collection<Integer> values) {
         bytes.varint(values.size());
         values.forEach(this::number);
         return this;
     }
 
     /// Writes a map in key order, so that equal maps have equal bytes.
-    FieldWriter texts(Map<String, String> values) {
+    CatalogFieldWriter texts(Map<String, String> values) {
         bytes.varint(values.size());
         new TreeMap<>(values).forEach((key, value) -> text(key).text(value));
         return this;
     }
 
-    <T> FieldWriter list(Collection<T> values, BiConsumer<FieldWriter, T> write) {
+    <T> CatalogFieldWriter list(Collection<T> values, BiConsumer<CatalogFieldWriter, T> write) {
         bytes.varint(values.size());
         for (var value : values) {
             nested(value, write);
@@ -111,13 +111,13 @@ final class FieldWriter {
         return this;
     }
 
-    <T> FieldWriter optional(@Nullable T value, BiConsumer<FieldWriter, T> write) {
+    <T> CatalogFieldWriter optional(@Nullable T value, BiConsumer<CatalogFieldWriter, T> write) {
         flag(value != null);
         return value == null ? this : nested(value, write);
     }
 
-    private <T> FieldWriter nested(T value, BiConsumer<FieldWriter, T> write) {
-        var inner = new FieldWriter(gate);
+    private <T> CatalogFieldWriter nested(T value, BiConsumer<CatalogFieldWriter, T> write) {
+        var inner = new CatalogFieldWriter(gate);
         write.accept(inner, value);
         bytes.blob(inner.toByteArray());
         return this;

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a [FieldWriter] wrote. Past the end every field reads as its default (0, false,
-/// empty), so an object that was stored before a field existed still decodes.
-final class FieldReader {
+/// Reads what a [CatalogFieldWriter] wrote. Past the end every field reads as its default (0,
+/// false, empty), so an object that was stored before a field existed still decodes.
+final class CatalogFieldReader {
 
     private final ByteSource bytes;
 
-    FieldReader(ByteBuffer bytes) {
+    CatalogFieldReader(ByteBuffer bytes) {
         this.bytes = new ByteSource(bytes);
     }
 
@@ -71,7 +71,7 @@ final class FieldReader {
         return java.util.Collections.unmodifiableMap(values);
     }
 
-    <T> List<T> list(Function<FieldReader, T> read) {
+    <T> List<T> list(Function<CatalogFieldReader, T> read) {
         var values = new ArrayList<T>();
         for (int left = count(); left > 0; left--) {
             values.add(nested(read));
@@ -79,7 +79,7 @@ final class FieldReader {
         return List.copyOf(values);
     }
 
-    <T> @Nullable T optional(Function<FieldReader, T> read) {
+    <T> @Nullable T optional(Function<CatalogFieldReader, T> read) {
         return flag() ? nested(read) : null;
     }
 
@@ -87,7 +87,7 @@ final class FieldReader {
         return isAtEnd() ? 0 : bytes.count(1);
     }
 
-    private <T> T nested(Function<FieldReader, T> read) {
-        return read.apply(new FieldReader(ByteBuffer.wrap(bytes.blob())));
+    private <T> T nested(Function<CatalogFieldReader, T> read) {
+        return read.apply(new CatalogFieldReader(ByteBuffer.wrap(bytes.blob())));
     }
 }
